@@ -227,7 +227,7 @@ func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 	const at, why = `"time":"2026-12-01T08:00:00Z",`, "standard input has no valid events (1 rejected); to see why, run \"bot-exporter check --explain -\"\n"
 	for name, c := range map[string]struct{ events, wantText string }{
 		"no event":                    {"", "standard input contains no events\n"},
-		"no JSON":                     {"Chats,5", why},
+		"malformed JSON":              {`{"specversion":`, why},
 		"rejected":                    {strings.NewReplacer("TIME", at, "MORE", "", "chat", "chat_id").Replace(event), why},
 		"rejected and without a time": {strings.NewReplacer("TIME", "", "MORE", "", "chat", "chat_id").Replace(event), why},
 		"without a time":              {strings.NewReplacer("TIME", "", "MORE", "").Replace(event), "no event in standard input has a time; set the \"time\" attribute on every event\n"},

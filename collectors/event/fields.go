@@ -181,7 +181,8 @@ var fields = [...]Field{
 	// Releases up to 0.4.0 ignored this key, so no value of it may cause an event to be rejected.
 	{In: "data", Name: "segment", Type: TypeLenient, on: allKinds, text: func(e *Event) *string { return &e.Segment },
 		Doc: "Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not " +
-			"identify a person. A chat keeps its first segment, so you need to send the field only once per chat"},
+			"identify a person. A chat keeps its first segment, so you need the field only in the first event of each chat. Only the " +
+			"first 128 bytes are used, and values other than strings and numbers are ignored"},
 	{In: "data", Name: "env", Type: TypeText, on: allKinds, text: func(e *Event) *string { return &e.Env },
 		Doc: "Environment that sent the event. If the value is `test` in any letter case, the event is ignored unless the " +
 			"setting `events.include_test` is enabled"},

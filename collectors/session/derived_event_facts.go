@@ -80,7 +80,6 @@ type Chat struct {
 	Unanswered      bool   // a takeover request was never accepted
 	CameBack        bool   // the user's next chat started before this one closed, and is a repeat contact
 	AwaitsReply     bool   // the user's last message has no answer
-	AfterFallback   bool   // the bot's last reply contains a fallback
 }
 
 // Day is one histogram entry for a day that has ended. It says how many users of one bot and

@@ -241,7 +241,7 @@ func (cs *chats) end(i uint32, reason Reason, reported Outcome) Chat {
 	ended := Chat{
 		Pair: c.pair, Session: c.session, Started: c.has(flagStarted), Reason: reason, Outcome: c.outcome(reported), Mix: c.mix(),
 		Topic: cs.topics.text(c.topic), Duration: c.last - c.start, Messages: int64(c.messages), Unanswered: c.has(flagWaiting),
-		AwaitsReply: c.has(flagUnanswered), AfterFallback: c.has(flagFallback),
+		AwaitsReply: c.has(flagUnanswered),
 	}
 	cs.topics.release(c.topic)
 	if ended.Started {

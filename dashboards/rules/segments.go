@@ -52,7 +52,7 @@ var (
 //
 // One rule covers both rates, so that they share the expensive query for the baseline's denominator.
 func (sel selection) segmentUnhealthy(s SegmentRise) {
-	const rateName = `{{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}handover{{ end }} rate`
+	const rateName = `{{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate`
 	for _, w := range s.Windows {
 		r := segmentRule{s, w}
 		sel.addAlert(Alert{
@@ -63,9 +63,10 @@ func (sel selection) segmentUnhealthy(s SegmentRise) {
 			Description: "In the last " + w.words() + ", {{ $value | humanizePercentage }} of the engaged chats of segment " +
 				`{{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. ` +
 				"That is far more than usual for this segment.",
-			Cause:   r.baselineAnnotation(sel.scope),
-			Meaning: "The handover rate or the abandonment rate of one segment (a customer, plan or region) is far above its own earlier rate.",
-			Threshold: fmt.Sprintf("a segment's handover or abandonment rate among its n engaged chats in the last %s is above "+
+			Cause: r.baselineAnnotation(sel.scope),
+			Meaning: "One segment (a customer, plan or region) has far more handovers or abandoned chats than usual. The alert compares " +
+				"the segment's escalation rate and abandonment rate with its own earlier rates.",
+			Threshold: fmt.Sprintf("a segment's escalation or abandonment rate among its n engaged chats in the last %s is above "+
 				"(√b + √({margin}² + {min_count}/n))². The baseline b is the segment's rate in the 7d that ended %s ago, "+
 				"with %d affected chats added", w, r.baselineEnd(), baselinePadding),
 		})

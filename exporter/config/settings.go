@@ -107,7 +107,8 @@ var settings = []setting{
 
 	{name: "limits.bots",
 		help: "Maximum number of values of the bot label. As with all limits in this section, additional values are counted under " +
-			"__other__, so totals stay exact.",
+			"__other__, so totals stay exact. Except for bots, channels, devices and browsers, a value that has been unused for 30 days " +
+			"makes room for a new value.",
 		field: func(c *Config) field { return intField{&c.KPIs.MaxBots} }},
 	{name: "limits.channels",
 		help:  "Maximum number of values of the channel label.",

@@ -69,6 +69,7 @@ const maxListedServices = 50
 type moduleNeeds struct {
 	Title   string
 	Missing []string
+	AtClose bool // the module needs a field of chats, so it has no data until such a chat closes
 }
 
 // dashboardLink is a link to the Grafana dashboard of a module.
@@ -145,7 +146,8 @@ func (d *statusPageData) summarizeModules(modules []*collectors.Module, families
 	for _, m := range modules {
 		missing := slices.DeleteFunc(m.Needs(), func(name string) bool { return seen[name] })
 		if !hasData[m.Title] && len(missing) > 0 {
-			d.Incomplete = append(d.Incomplete, moduleNeeds{m.Title, missing[:min(3, len(missing))]}) // keep the list short
+			missing = missing[:min(3, len(missing))] // keep the list short
+			d.Incomplete = append(d.Incomplete, moduleNeeds{m.Title, missing, strings.HasPrefix(missing[0], "data.")})
 		}
 	}
 	return nil

@@ -103,7 +103,7 @@ func printChanges(w io.Writer, c *verdict.Comparison) bool {
 		if result == verdict.NotSignificant {
 			result = "not significant"
 		}
-		if k.Difference < 0 {
+		if k.Difference < 0 && formatDifference(k.Unit, -k.Difference) != formatDifference(k.Unit, 0) {
 			sign = "-"
 		}
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\n", k.Name, report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),

@@ -52,7 +52,7 @@ func (r *whyResult) writeText(out io.Writer) error {
 	steps := r.segmentSteps()
 	if r.release != nil && !q.ServiceDesk {
 		steps = append(steps, fmt.Sprintf("The bot %s had a release at %s. To check that release, run: %s",
-			r.release.Bot, clock(r.release.At), r.next.command(r.release.Bot, "verdict", timeFlag("since", r.release.At))))
+			r.release.Bot, clock(r.release.At), r.next.command(r.release.Bot, "verdict", timeFlag("from", r.release.At))))
 	}
 	err := printWhy(out, q, r.Answer, advice{steps, r.next.segment != ""}, r.link)
 	if err == nil && r.Causes == nil && !r.excludedAfter.IsZero() {

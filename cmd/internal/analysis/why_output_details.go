@@ -16,7 +16,6 @@ var endingNames = map[why.Ending]struct{ key, text string }{
 	why.NeverAnswered:  {"never_answered", "Never answered"},
 	why.LastUnanswered: {"last_message_unanswered", "Last message unanswered"},
 	why.AfterFallback:  {"left_after_fallback", "Left after a fallback"},
-	why.Reported:       {"reported", "Reported as abandoned by the bot"},
 }
 
 // comparedWith returns the end of a sentence about a rate, which gives the earlier rate.
@@ -83,9 +82,7 @@ func describeEndings(a *why.Answer) []string {
 		if a.Since.IsZero() {
 			shown, end = e.Now.Plus(e.Before), "."
 		}
-		if e.Ending != why.Reported || e.Now.Bad+e.Before.Bad > 0 {
-			lines = append(lines, fmt.Sprintf("  %s: %d, or %.0f%% of all chats%s", endingNames[e.Ending].text, shown.Bad, shown.Percent(), end))
-		}
+		lines = append(lines, fmt.Sprintf("  %s: %d, or %.0f%% of all chats%s", endingNames[e.Ending].text, shown.Bad, shown.Percent(), end))
 	}
 	return lines
 }

@@ -28,7 +28,7 @@ func (v lenientValue) Set(text string) error {
 	err := v.Value.Set(text)
 	// Retry with a normalized spelling, and then with the unit B appended, so that a size without a
 	// unit means bytes.
-	if err != nil && (v.Value.Set(normalizeValue(text)) == nil || v.Value.Set(text+"B") == nil) {
+	if err != nil && (v.Value.Set(normalizeValue(text)) == nil || strings.TrimSpace(text) != "" && v.Value.Set(text+"B") == nil) {
 		return nil
 	}
 	return err

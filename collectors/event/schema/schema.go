@@ -126,11 +126,7 @@ func fieldSchema(k event.Kind, f *event.Field) object {
 		return append(s, member{"maxLength", event.MaxName})
 	case event.TypeText, event.TypeBase64:
 		return append(s, typeOf("string", optional))
-	case event.TypeLenient:
-		s[0].value = fmt.Sprintf("%s. Send a string or a number. Values of other types are ignored, and only the first %d "+
-			"bytes of UTF-8 are used.", f.Doc, event.MaxName)
-		return s
-	case event.TypeMedia:
+	case event.TypeMedia, event.TypeLenient:
 		return s
 	case event.TypeBool:
 		return append(s, typeOf("boolean", optional), member{"default", false})

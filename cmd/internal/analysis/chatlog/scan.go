@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/times"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/spool"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 // A scanner reduces rows to entries, and collects what can only be decided for a whole column.
@@ -143,6 +144,9 @@ func (s *scanner) name(m meaning, row rows.Row) string {
 	// A placeholder would merge all visitors into one user. It is kept if nothing else can group the rows into chats.
 	if m == colUser && isAnonymous(cell) && (s.allRoles == nil || s.column(colChat) != nil) {
 		return ""
+	}
+	if m == colSegment { // truncated as in events, so that a backfill and live events give a segment the same label value
+		cell = metric.Truncate(event.Normalize(strings.ToValidUTF8(cell, "\uFFFD")))
 	}
 	name := cleanName(cell)
 	s.filled[m] = s.filled[m] || name != ""

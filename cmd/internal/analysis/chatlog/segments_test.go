@@ -37,6 +37,7 @@ func TestSegmentColumnIsRecognizedOnlyIfItNamesGroups(t *testing.T) {
 		{"tenant_id", "1,1,2,2", "1,1,2,2"},
 		{"tenant_name", "Acme Inc.,,Zeta Ltd.,", "Acme Inc.,Acme Inc.,Zeta Ltd.,Zeta Ltd."},
 		{"segment", ",acme,,", "acme,acme,,"},
+		{"tenant", strings.Repeat("x", 200) + ",,,", strings.Repeat(strings.Repeat("x", 128)+",", 2) + ","},
 		{"customer_id", names, none},
 		{"account", names, none},
 		{"email", names, none},

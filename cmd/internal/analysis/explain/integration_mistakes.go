@@ -217,7 +217,7 @@ var checks = []func(*channelStats) string{
 	func(p *channelStats) string { return p.topics.check("data.topic", "delivery") },
 	func(p *channelStats) string {
 		return warnIf(p.segmentChanges > 0, "data.segment differs from the chat's first segment in %s, but a chat keeps its first "+
-			"segment; send the same segment in all events of a chat", cli.Plural(p.segmentChanges, "event"))
+			"segment; do not change the segment within a chat", cli.Plural(p.segmentChanges, "event"))
 	},
 	func(p *channelStats) string {
 		n := len(p.segments.values)

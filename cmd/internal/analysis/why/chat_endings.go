@@ -13,7 +13,6 @@ const (
 	NeverAnswered  Ending = iota + 1 // none of the user's messages got an answer
 	LastUnanswered                   // the user's last message got no answer
 	AfterFallback                    // the user left after a fallback
-	Reported                         // the chat.ended event reported the chat as abandoned
 )
 
 // EndingCount counts the chats with one ending (Bad) among all chats.
@@ -30,14 +29,12 @@ func endingOf(chat *chats.Chat, end *session.Chat) Ending {
 		return NeverAnswered
 	case end.AwaitsReply:
 		return LastUnanswered
-	case end.AfterFallback:
-		return AfterFallback
 	}
-	return Reported
+	return AfterFallback
 }
 
 func countEndings(now, before []judgedCase) (list []EndingCount) {
-	for ending := NeverAnswered; ending <= Reported; ending++ {
+	for ending := NeverAnswered; ending <= AfterFallback; ending++ {
 		count := func(cases []judgedCase) (s Share) {
 			for i := range cases {
 				s.add(cases[i].ending == ending)
