@@ -3,6 +3,7 @@ package collectors
 import (
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 	"testing"
@@ -209,21 +210,24 @@ func TestReplicasThatWereUpgradedOnTheSameDayRetireTheSameValues(t *testing.T) {
 		return next
 	}
 	use, midnight := usesOf["custom"], 15*time.Hour
-	early, late := newSlotTest(t, twoSlots()), newSlotTest(t, twoSlots())
+	cfg := twoSlots()
+	cfg.MaxCustom = 3
+	early, late := newSlotTest(t, cfg), newSlotTest(t, cfg)
 	for _, s := range []*slotTest{early, late} {
-		s.apply(-100*day, slices.Concat(use("b"), use("a"))...)
-		s.apply(0, use("c")[0], use("c")[0]) // retires "a"
+		s.apply(-100*day, use("unused")...)
+		s.apply(0, use("used")...)
 		if s == early {
 			s.set, s.restarted = upgrade(s.set), upgrade(s.restarted)
 		}
-		s.apply(time.Hour, use("b")...)
+		s.apply(time.Hour, use("used")...)
+		s.apply(2*time.Hour, use("young")...)
 		if s == late {
 			s.set, s.restarted = upgrade(s.set), upgrade(s.restarted)
 		}
-		s.apply(midnight+metric.RetireAfter-1, use("d")...)
-		require.False(t, hasValue(s.set, "d"))
-		s.apply(midnight+metric.RetireAfter, use("d")...)
-		require.True(t, hasValue(s.set, "d"))
+		s.apply(midnight+metric.RetireAfter-1, use("youngest")...)
+		require.False(t, hasValue(s.set, "youngest"))
+		s.apply(midnight+metric.RetireAfter, use("youngest")...)
+		require.True(t, hasValue(s.set, "youngest"))
 	}
 	requireSameState(t, early.set, late.set)
 }
@@ -276,19 +280,29 @@ func TestReplayCanKeepTheSeriesOfRetiredValues(t *testing.T) {
 	require.Zero(t, s.Removals())
 }
 
-// BenchmarkFullLabel measures an event whose label value is new, while all slots are taken.
-func BenchmarkFullLabel(b *testing.B) {
-	for name, pace := range map[string]time.Duration{"overflow": 0, "retire": metric.RetireAfter / 199} {
-		b.Run(name, func(b *testing.B) {
-			s, names := New(Defaults()), numbered(1000, "%d")
-			e := event.Event{Kind: event.Custom, Source: "s", Bot: "shop", Channel: "web"}
-			ids := numbered(1<<16, "%d")
-			for i := 0; b.Loop(); i++ {
-				if i%100_000 == 0 { // keeps stream time within its range
-					s = New(Defaults())
+// BenchmarkRetirement measures an event that retires a label value. The time should hardly depend on
+// the number of values.
+func BenchmarkRetirement(b *testing.B) {
+	for _, limit := range []int{200, 200_000} {
+		b.Run(fmt.Sprint(limit), func(b *testing.B) {
+			cfg := Defaults()
+			cfg.MaxCustom, cfg.Session.DedupMax = limit, 0
+			s, names := New(cfg), numbered(2*limit, "%06d")
+			e := event.Event{Kind: event.Custom, Bot: "shop", Channel: "web", HasTime: true, Time: 1}
+			apply := func(i int) {
+				e.Key = names[i%len(names)]
+				e.Time += int64(metric.RetireAfter)/int64(limit) + 1
+				s.Apply(e.Time, &e, nil)
+			}
+			for i := range limit + 1 {
+				apply(i)
+			}
+			require.Positive(b, s.Removals())
+			for i := limit + 1; b.Loop(); i++ {
+				if e.Time > math.MaxInt64/2 { // start again, before stream time overflows
+					s, e.Time = New(cfg), 1
 				}
-				e.ID, e.Key, e.Source = ids[i%len(ids)], names[i%len(names)], ids[i/len(ids)]
-				s.Apply(slotStart.UnixNano()+int64(i%100_000)*int64(pace), &e, nil)
+				apply(i)
 			}
 		})
 	}

@@ -24,6 +24,7 @@ type freeFormFamily struct {
 	index      map[seriesKey]uint32
 	keys       []seriesKey
 	start      []int64
+	byValue    []seriesByValue // see seriesWith
 }
 
 // boundLimit is a LabelLimit together with the positions of its labels in seriesKey.values.
@@ -119,6 +120,9 @@ func (o *freeFormFamily) add(k seriesKey, clock int64) int {
 	o.index[k] = uint32(i)
 	o.keys = append(o.keys, k)
 	o.start = append(o.start, clock)
+	for x := range o.byValue {
+		o.byValue[x].add(&o.keys[i], i)
+	}
 	return i
 }
 

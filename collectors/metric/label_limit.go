@@ -1,7 +1,7 @@
 package metric
 
 import (
-	"cmp"
+	"container/heap"
 	"slices"
 	"strings"
 	"time"
@@ -24,13 +24,11 @@ type LabelLimit struct {
 	perPair bool
 	seen    map[admittedKey]int // index into slots
 	slots   []slot
-	used    map[Pair]int
+	queues  map[Pair]*slotQueue // the slots of each pair, or all slots if the limit is not per pair
+	last    int                 // index into slots of the most recent match; a cache that is not checkpointed
+	assumed int64               // no value counts as last used before this time; see AssumeUsed
 
 	followers []func(retired admittedKey, clock int64) // each function removes the series of one family
-
-	// The remaining fields are caches, which are not checkpointed.
-	last      int            // index into slots of the most recent match
-	oldestUse map[Pair]int64 // no admitted value was last used before this time
 }
 
 type admittedKey struct {
@@ -52,7 +50,7 @@ func NewLabelLimit(name string, max int, labels ...Label) *LabelLimit {
 	}
 	return &LabelLimit{
 		name: name, max: max, labels: labels, perPair: strings.HasPrefix(labels[0].Scope, PerBotAndChannel),
-		seen: map[admittedKey]int{}, used: map[Pair]int{}, oldestUse: map[Pair]int64{},
+		seen: map[admittedKey]int{}, queues: map[Pair]*slotQueue{},
 	}
 }
 
@@ -97,12 +95,12 @@ func (l *LabelLimit) admit(k *seriesKey, positions []int, clock int64) bool {
 	if a.a == Other {
 		return false
 	}
-	for l.used[a.pair] >= l.max { // retires several values if the limit was lowered
-		if !l.retireOldest(a.pair, clock) {
+	for queue := l.queueOf(a.pair); queue.Len() >= l.max; { // retires several values if the limit was lowered
+		if !l.retireOldest(queue, clock) {
 			return false
 		}
 	}
-	l.add(slot{admittedKey{a.pair, strings.Clone(a.a), strings.Clone(a.b)}, clock})
+	l.add(slot{admittedKey{a.pair, strings.Clone(a.a), strings.Clone(a.b)}, max(clock, l.assumed)})
 	return true
 }
 
@@ -123,45 +121,37 @@ func (l *LabelLimit) key(k *seriesKey, positions []int) (a admittedKey) {
 func (l *LabelLimit) add(s slot) {
 	l.seen[s.admittedKey] = len(l.slots)
 	l.slots = append(l.slots, s)
-	l.used[s.pair]++
+	heap.Push(l.queueOf(s.pair), s)
 }
 
-// retireOldest retires the value of the pair that has been unused for longest, and returns true. It
-// returns false if all values were used within RetireAfter. Of several values that were last used
-// at the same time, it retires the first in alphabetical order.
-func (l *LabelLimit) retireOldest(p Pair, clock int64) bool {
-	cutoff := clock - int64(RetireAfter)
-	if l.oldestUse[p] > cutoff {
-		return false
+func (l *LabelLimit) queueOf(p Pair) *slotQueue {
+	if l.queues[p] == nil {
+		l.queues[p] = &slotQueue{}
 	}
-	oldest := -1
-	for i := range l.slots {
-		if s := &l.slots[i]; s.pair == p && (oldest < 0 || s.before(&l.slots[oldest])) {
-			oldest = i
+	return l.queues[p]
+}
+
+// retireOldest retires the first value of the queue and returns true, unless all of its values were
+// used within RetireAfter.
+func (l *LabelLimit) retireOldest(queue *slotQueue, clock int64) bool {
+	for queue.Len() > 0 && (*queue)[0].lastUsed <= clock-int64(RetireAfter) {
+		first := (*queue)[0]
+		i := l.seen[first.admittedKey]
+		if l.slots[i] != first { // the value has been used since it was queued
+			(*queue)[0] = l.slots[i]
+			heap.Fix(queue, 0)
+			continue
 		}
+		heap.Pop(queue)
+		l.seen[l.slots[len(l.slots)-1].admittedKey] = i
+		delete(l.seen, first.admittedKey)
+		l.slots = swapRemove(l.slots, i)
+		for _, removeSeries := range l.followers {
+			removeSeries(first.admittedKey, clock)
+		}
+		return true
 	}
-	if oldest < 0 {
-		return false
-	}
-	retired := l.slots[oldest]
-	if l.oldestUse[p] = retired.lastUsed; retired.lastUsed > cutoff {
-		return false
-	}
-	l.seen[l.slots[len(l.slots)-1].admittedKey] = oldest
-	delete(l.seen, retired.admittedKey)
-	l.slots = swapRemove(l.slots, oldest)
-	l.used[p]--
-	for _, removeSeries := range l.followers {
-		removeSeries(retired.admittedKey, clock)
-	}
-	return true
-}
-
-func (s *slot) before(o *slot) bool {
-	if s.lastUsed != o.lastUsed {
-		return s.lastUsed < o.lastUsed
-	}
-	return cmp.Or(strings.Compare(s.a, o.a), strings.Compare(s.b, o.b)) < 0
+	return false
 }
 
 // Save writes the admitted values.
@@ -178,12 +168,19 @@ func (l *LabelLimit) Save(w *codec.Writer) {
 // [LabelLimit.AssumeUsed].
 func (l *LabelLimit) Load(r *codec.Reader) {
 	for range r.Len(3) {
-		l.add(slot{admittedKey: admittedKey{Pair(r.Uint()), r.String(), r.String()}})
+		a := admittedKey{Pair(r.Uint()), r.String(), r.String()}
+		if _, duplicate := l.seen[a]; duplicate {
+			r.Fail()
+			return
+		}
+		l.add(slot{admittedKey: a})
 	}
 }
 
-// AssumeUsed sets the time at which all admitted values were last used.
+// AssumeUsed sets the time at which all admitted values were last used. It also applies to the
+// values that are admitted before that time, so the result does not depend on when it is called.
 func (l *LabelLimit) AssumeUsed(at int64) {
+	l.assumed = at
 	for i := range l.slots {
 		l.slots[i].lastUsed = at
 	}
@@ -196,6 +193,7 @@ func (l *LabelLimit) LastUse() Saver { return lastUse{l} }
 type lastUse struct{ limit *LabelLimit }
 
 func (u lastUse) Save(w *codec.Writer) {
+	w.Int(u.limit.assumed)
 	w.Uint(uint64(len(u.limit.slots)))
 	for _, s := range u.limit.slots {
 		w.Int(s.lastUsed)
@@ -203,7 +201,7 @@ func (u lastUse) Save(w *codec.Writer) {
 }
 
 func (u lastUse) Load(r *codec.Reader) {
-	if r.Len(1) != len(u.limit.slots) {
+	if u.limit.assumed = r.Int(); r.Len(1) != len(u.limit.slots) {
 		r.Fail()
 		return
 	}

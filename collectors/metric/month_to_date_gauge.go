@@ -19,7 +19,11 @@ func NewMonthVec(d *Def, total *FreeFormAmountVec, end func(clock int64) int64) 
 	amounts := &FreeFormAmountVec{freeFormFamily: newCompanionFamily(d, total.pairs)}
 	m := &MonthVec{Stateful: amounts, amounts: amounts, total: total, monthEnd: end}
 	for _, l := range total.limits {
-		l.followers = append(l.followers, func(_ admittedKey, clock int64) { m.removeRetired(clock) })
+		l.followers = append(l.followers, func(a admittedKey, clock int64) {
+			for _, i := range amounts.seriesWith(l, a) {
+				m.removeIfRetired(i, clock)
+			}
+		})
 	}
 	return m
 }
@@ -28,25 +32,22 @@ func NewMonthVec(d *Def, total *FreeFormAmountVec, end func(clock int64) int64) 
 // all series to zero.
 func (m *MonthVec) AddNanos(p Pair, clock int64, nanos uint64, values ...string) {
 	if clock >= m.until {
-		m.removeRetired(clock)
+		for i := m.Len() - 1; i >= 0; i-- {
+			m.removeIfRetired(i, clock)
+		}
 		clear(m.amounts.v)
 		m.until = m.monthEnd(clock)
 	}
 	m.amounts.AddNanos(p, clock, nanos, values...)
 }
 
-// removeRetired removes the series that the counter no longer has. It keeps those with an amount in
-// the current month, which is possible because a month can be longer than RetireAfter. Removing
-// them would lower the sum for the month.
-func (m *MonthVec) removeRetired(clock int64) {
-	for i := m.Len() - 1; i >= 0; i-- {
-		if clock < m.until && m.amounts.v[i] != (amount{}) {
-			continue
-		}
-		if _, ok := m.total.index[m.amounts.keys[i]]; !ok {
-			m.amounts.removeValue(i)
-			m.amounts.remove(i)
-		}
+// removeIfRetired removes series i if the counter no longer has it. The series stays if it has an
+// amount in the current month, which is possible because a month can be longer than RetireAfter.
+// Removing it would lower the sum for the month.
+func (m *MonthVec) removeIfRetired(i int, clock int64) {
+	if _, ok := m.total.index[m.amounts.keys[i]]; !ok && (clock >= m.until || m.amounts.v[i] == amount{}) {
+		m.amounts.removeValue(i)
+		m.amounts.remove(i)
 	}
 }
 

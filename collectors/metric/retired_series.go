@@ -40,10 +40,7 @@ func followLimits[V seriesValues[V]](live, retired V, limits []*LabelLimit) {
 // the series of another family that have Other in place of a. The two families may be the same.
 func moveSeries[V seriesValues[V]](from, to V, l boundLimit, a admittedKey) {
 	source, target := from.labelIndex(), to.labelIndex()
-	for k := source.Len() - 1; k >= 0; k-- {
-		if l.key(&source.keys[k], l.positions) != a {
-			continue
-		}
+	for _, k := range source.seriesWith(l, a) {
 		key := source.keys[k]
 		for _, i := range l.positions {
 			key.values[i] = Other
@@ -62,7 +59,15 @@ func (o *freeFormFamily) labelIndex() *freeFormFamily { return o }
 
 // remove removes the labels of series i. The last series takes its index.
 func (o *freeFormFamily) remove(i int) {
-	o.index[o.keys[len(o.keys)-1]] = uint32(i)
+	last := len(o.keys) - 1
+	for x := range o.byValue {
+		o.byValue[x].delete(&o.keys[i], i)
+		if i != last {
+			o.byValue[x].delete(&o.keys[last], last)
+			o.byValue[x].add(&o.keys[last], i)
+		}
+	}
+	o.index[o.keys[last]] = uint32(i)
 	delete(o.index, o.keys[i])
 	o.keys, o.start = swapRemove(o.keys, i), swapRemove(o.start, i)
 	o.pairs.seriesRemoved()
