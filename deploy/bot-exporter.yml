@@ -70,7 +70,8 @@ time:
 
 limits:
   # Maximum number of values of the bot label. As with all limits in this section, additional values
-  # are counted under __other__, so totals stay exact.
+  # are counted under __other__, so totals stay exact. Except for bots, channels, devices and
+  # browsers, a value that has been unused for 30 days makes room for a new value.
   bots: 100
   # Maximum number of values of the channel label.
   channels: 20

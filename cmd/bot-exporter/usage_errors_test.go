@@ -30,6 +30,7 @@ func TestEveryUsageError(t *testing.T) {
 		"serve --nats.stream=a.b":                                   `invalid --nats.stream "a.b"`,
 		"simulate --nats.stream=" + strings.Repeat("a", 256):        `expected a name of 1 to 255 bytes without whitespace, dots, slashes, * or >`,
 		"serve --nats.subjects=bot..x":                              `invalid subject "bot..x" in --nats.subjects: expected a NATS subject such as bot.events.>`,
+		"chats --segment=":                                          `invalid --segment="": expected the name of a segment`,
 		"serve --nats.subjects=,":                                   `invalid subject "" in --nats.subjects`,
 		"serve --nats.jetstream-domain=a.b":                         `invalid --nats.jetstream-domain "a.b": expected a single word such as hub`,
 		"check --nats --nats.jetstream-prefix=$JS.":                 `invalid --nats.jetstream-prefix "$JS.": expected a subject without wildcards, such as imported.API`,

@@ -29,7 +29,7 @@ type Alert struct {
 	Labels     map[string]string
 
 	Expr   promql.Expr // the alert fires for each series in the result
-	Signal Signal      // the main comparison in Expr; set for the alerts that dashboards chart
+	Signal Signal      // the main comparison in Expr; has only a window unless dashboards chart the comparison
 
 	// The annotation texts are templates that can use $value and $labels.
 	Summary     string

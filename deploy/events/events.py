@@ -38,7 +38,8 @@ class Common(TypedDict):
     """Topic of the chat, such as `delivery`. If the events of a chat have different topics, the last topic is used."""
     segment: NotRequired[str | int]
     """Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not identify a person. A
-    chat keeps its first segment, so you need to send the field only once per chat."""
+    chat keeps its first segment, so you need the field only in the first event of each chat. Only the first 128 bytes are used, and values
+    other than strings and numbers are ignored."""
     env: NotRequired[str]
     """Environment that sent the event. If the value is `test` in any letter case, the event is ignored unless the setting
     `events.include_test` is enabled."""

@@ -25,7 +25,7 @@ export interface Common {
   user_agent?: string | undefined;
   /** Topic of the chat, such as `delivery`. If the events of a chat have different topics, the last topic is used. */
   topic?: string | undefined;
-  /** Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not identify a person. A chat keeps its first segment, so you need to send the field only once per chat. */
+  /** Group that the chat belongs to, such as a customer, a plan or a region. It becomes a label value, so it must not identify a person. A chat keeps its first segment, so you need the field only in the first event of each chat. Only the first 128 bytes are used, and values other than strings and numbers are ignored. */
   segment?: string | number | undefined;
   /** Environment that sent the event. If the value is `test` in any letter case, the event is ignored unless the setting `events.include_test` is enabled. */
   env?: string | undefined;

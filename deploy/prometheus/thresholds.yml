@@ -113,10 +113,10 @@ rules:
       windows: [6h] # Time windows to evaluate. Each window gets its own rule.
       above: 0.3 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 60 # Minimum sample size in the window, such as the number of chats or calls.
-    # The handover rate or the abandonment rate of one segment (a customer, plan or region) is far above its own earlier rate.
-    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 1h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
-    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 12h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
-    # Fires as warning if a segment's handover or abandonment rate among its n engaged chats in the last 3d is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 3d ago, with 3 affected chats added.
+    # One segment (a customer, plan or region) has far more handovers or abandoned chats than usual. The alert compares the segment's escalation rate and abandonment rate with its own earlier rates.
+    # Fires as warning if a segment's escalation or abandonment rate among its n engaged chats in the last 1h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
+    # Fires as warning if a segment's escalation or abandonment rate among its n engaged chats in the last 12h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
+    # Fires as warning if a segment's escalation or abandonment rate among its n engaged chats in the last 3d is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 3d ago, with 3 affected chats added.
     BotSegmentUnhealthy:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.

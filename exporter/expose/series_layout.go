@@ -21,10 +21,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Layout holds the labels, start times and sort order of the series in a collectors.Set. Its slices
-// only grow, and they are replaced in the rare case that the Set removes series. A Snapshot can
-// therefore keep using the part that existed when it was taken. A Layout is not safe for concurrent use, but its Snapshots may be read
-// while it is being updated.
+// Layout holds the labels, start times and sort order of the series in a collectors.Set. It never
+// modifies existing elements of its slices: it appends new series, and builds new slices when the Set
+// removes series. A Snapshot can therefore keep using the part that existed when it was taken. A
+// Layout is not safe for concurrent use, but its Snapshots may be read while it is being updated.
 type Layout struct {
 	Constant       map[string]string // constant labels that are added to every series
 	LastScrapeTime int64             // stream time of the last scrape before the Layout first read the Set; 0 if none

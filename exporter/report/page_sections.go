@@ -106,7 +106,8 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		if t.Module != module || len(t.Rows) == 0 {
 			continue
 		}
-		if t.Note != "" && (t.WorstFirst || len(t.Rows) < maxTableRows) { // The note of a table that may be truncated must stay visible.
+		// The note of a table that may be truncated must stay visible, unless the table gets its own notes about its ranking.
+		if t.Note != "" && (t.WorstFirst || len(t.Rows) < maxTableRows) {
 			if !slices.ContainsFunc(s.Definitions, func(d definition) bool { return d.Text == t.Note }) {
 				s.Definitions = append(s.Definitions, definition{t.Title, t.Note})
 			}

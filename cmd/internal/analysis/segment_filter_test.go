@@ -83,6 +83,26 @@ func TestWhyNamesNoHealthyTenant(t *testing.T) {
 	for _, alert := range []string{"BotSegmentUnhealthy", "BotHandoverRateHigh", "BotToolErrorsHigh"} {
 		require.Contains(t, script.why(t, alert), "No likely cause was found.", alert)
 	}
+	out := script.why(t, "BotSegmentUnhealthy", "--segment=tenant 3")
+	require.Regexp(t, `Overall, .* were abandoned`, out)
+	require.Regexp(t, `Overall, .* were escalated`, out)
+}
+
+func TestSearchForASegmentRulesOutNoOtherCause(t *testing.T) {
+	s := &chatScript{}
+	for i := range 2000 {
+		at, id := scriptStart.Add(time.Duration(i)*time.Minute), fmt.Sprint("c", i)
+		s.event(at, id, id, "message.user", fmt.Sprintf(`,"topic":"topic %d","segment":"tenant %d"`, i%3, i%20))
+		s.event(at, id, id, "message.bot", "")
+		if i%31 == 0 || i > 1500 && i%3 == 0 {
+			s.event(at, id, id, "handover.requested", "")
+		}
+	}
+	out := s.why(t, "BotSegmentUnhealthy")
+	require.Contains(t, out, "The problem is not limited to one segment.")
+	require.Contains(t, out, " why 'Chat handover rate' ")
+	require.NotContains(t, out, "Check the bot itself")
+	require.Contains(t, s.why(t, "Chat handover rate"), `Likely cause: topic "topic 0"`)
 }
 
 func TestVerdictJudgesOnlyTheSelectedSegment(t *testing.T) {

@@ -172,6 +172,8 @@ func printWorse(w io.Writer, r *verdict.Result, bot string, next followUp) {
 		fmt.Fprintln(w, "To see why events are rejected, run:", next.check)
 	case i >= 0:
 		fmt.Fprintln(w, "To look for the cause, run:", next.command(bot, "why", changes[i].Question, from))
+	case next.segment != "": // The report command has no filter for segments.
+		fmt.Fprintln(w, "To compare the segment with the others, see the table of segments in the output of:", next.command(bot, "report", from))
 	default: // The why command has no question about costs, traffic or missing events.
 		fmt.Fprintln(w, "To look for the cause, run:", next.command(bot, "report", from))
 	}

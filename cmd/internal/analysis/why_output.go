@@ -42,6 +42,10 @@ func (r *whyResult) writeText(out io.Writer) error {
 		fmt.Fprintf(out, "Since %s, %s, compared with %.0f%% before.\n", clock(r.Since),
 			q.Describe(r.Now.Percent(), countCases(r.Now.All, q.Cases)), r.Before.Percent())
 	}
+	if other := r.OtherRate; other != nil {
+		all := other.Now.Plus(other.Before)
+		fmt.Fprintf(out, "Overall, %s.\n", other.Question.Describe(all.Percent(), countCases(all.All, other.Question.Cases)))
+	}
 	if r.MayBeOlder {
 		fmt.Fprintln(out, "The problem may have begun earlier, because only part of the stream was read. To read more, set --from.")
 	}
@@ -54,7 +58,7 @@ func (r *whyResult) writeText(out io.Writer) error {
 		steps = append(steps, fmt.Sprintf("The bot %s had a release at %s. To check that release, run: %s",
 			r.release.Bot, clock(r.release.At), r.next.command(r.release.Bot, "verdict", timeFlag("from", r.release.At))))
 	}
-	err := printWhy(out, q, r.Answer, advice{steps, r.next.segment != ""}, r.link)
+	err := printWhy(out, q, r.Answer, advice{steps, r.next.segment != "", r.examinedOnlySegments()}, r.link)
 	if err == nil && r.Causes == nil && !r.excludedAfter.IsZero() {
 		_, err = fmt.Fprintf(out, "Chats that were active after %s are not included, because their outcome is not known yet.\n",
 			clock(r.excludedAfter))
@@ -65,11 +69,20 @@ func (r *whyResult) writeText(out io.Writer) error {
 	return r.read.writeText(out, r.Since)
 }
 
-// segmentSteps returns a sentence with a command for each segment that is a cause and has a past, and for the alert's other rate if
-// that rate also got worse.
+// examinedOnlySegments reports whether the task was to find the segment that an alert is about.
+func (r *whyResult) examinedOnlySegments() bool {
+	return r.question.AboutSegment && r.next.segment == ""
+}
+
+// segmentSteps returns a sentence with a command for each segment that is a cause and has a past, for a rise that no segment explains,
+// and for the alert's other rate if that rate also got worse.
 func (r *whyResult) segmentSteps() (steps []string) {
 	for i := range r.Causes {
 		c := &r.Causes[i]
+		if c.Values == nil && r.examinedOnlySegments() {
+			steps = append(steps, "Only segments were compared. To look for other causes, such as a topic, tool or model, run: "+
+				r.next.command(r.bot, "why", r.question.KPI))
+		}
 		if v := c.Values; len(v) == 1 && v[0].Dimension == chats.Segment && c.Before.All > 0 && isSafeToPaste(v[0].Name) {
 			within := r.next
 			within.segment = v[0].Name
@@ -100,6 +113,8 @@ func timeLayout(t time.Time) string {
 type advice struct {
 	steps      []string // sentences that end with a command to run
 	oneSegment bool     // the answer covers only one segment
+	// onlySegments is set if segments were the only possible cause, so that no other cause has been ruled out.
+	onlySegments bool
 }
 
 // printWhy prints the causes that the why command found and suggests what to do next. The link
@@ -121,7 +136,7 @@ func printWhy(out io.Writer, question *why.Question, a why.Answer, next advice, 
 	for i := range a.Causes {
 		c := &a.Causes[i]
 		widespread = widespread || c.Values == nil
-		lines = append(append(lines, ""), describeCause(question, c)...)
+		lines = append(append(lines, ""), describeCause(question, c, next.onlySegments)...)
 		addExamples("  Example chats: ", c.Chats)
 	}
 	lines = slices.Concat(lines, describeRest(question, a.Rest), describeBreakdowns(question, a.Breakdowns))
@@ -135,6 +150,7 @@ func printWhy(out io.Writer, question *why.Question, a why.Answer, next advice, 
 	switch {
 	case a.Causes != nil && question.ServiceDesk:
 		lines = append(lines, "", "Check the service desk: whether enough human agents are on duty, and whether the requests reach them.")
+	case widespread && next.onlySegments: // a step has already suggested a command
 	case widespread && slices.ContainsFunc(a.Breakdowns, func(b why.Breakdown) bool { return b.Count(why.Unaffected) > 0 }):
 		lines = append(lines, "", "Check what only the affected groups have in common, such as a release or a service that they depend on.")
 	case widespread && next.oneSegment:
@@ -160,10 +176,13 @@ func printWhy(out io.Writer, question *why.Question, a why.Answer, next advice, 
 }
 
 // describeCause returns a heading for a cause, followed by indented lines with its figures.
-func describeCause(question *why.Question, c *why.Cause) []string {
+func describeCause(question *why.Question, c *why.Cause, onlySegments bool) []string {
 	heading, cases := "Likely cause: "+c.Values.String(), "matching "+question.Cases
 	if c.Values == nil {
 		heading, cases = "The problem is not limited to a particular topic, tool or model.", question.Cases
+		if onlySegments {
+			heading = "The problem is not limited to one segment."
+		}
 	}
 	rate := "  " + question.Describe(c.Percent(), countCases(c.All, cases))
 	if c.Before.All == 0 {

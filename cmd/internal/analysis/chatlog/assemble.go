@@ -52,6 +52,7 @@ func (a *assembler) flush() error {
 	a.rows = a.rows[:0]
 	a.orderTies(rest)
 	inherit(rest, func(e *entry) *string { return &e.bot }, a.options.Bot)
+	clearForeignChannels(rest)
 	inherit(rest, func(e *entry) *string { return &e.channel }, a.options.Channel)
 	if lengthOfChat(rest) < len(rest) {
 		slices.SortStableFunc(rest, compareChats)

@@ -137,7 +137,7 @@ func (c *converter) keepSegment(row *entry, at int64) error {
 	}
 	// Without hasPosition, the row would stop the rows with the same time from being sorted by their positions.
 	e := entry{at: at, chat: row.chat, segment: row.segment, flags: row.flags&userIsChat | onlySegment | hasPosition}
-	e.bot = row.bot // different bots can use the same chat IDs
+	e.bot, e.channel = row.bot, row.channel // different bots and channels can use the same chat IDs
 	c.record = e.appendTo(c.record[:0])
 	return c.byChat.Add(spool.Key{hash(e.chat), at}, c.record)
 }

@@ -55,6 +55,23 @@ func (l *layout) segmentsArePersonal() bool {
 	return len(users) > minUsers && 10*len(segments) >= 9*len(users)
 }
 
+// clearForeignChannels empties the channel of the rows that were kept only for their segment, unless a message has the same channel.
+// A system row often has a channel of its own, such as "api", although it belongs to the user's chat.
+func clearForeignChannels(rows []entry) {
+	if !slices.ContainsFunc(rows, func(e entry) bool { return e.is(onlySegment) }) {
+		return
+	}
+	used := map[string]bool{}
+	for i := range rows {
+		used[rows[i].channel] = used[rows[i].channel] || !rows[i].is(onlySegment)
+	}
+	for i := range rows {
+		if !used[rows[i].channel] {
+			rows[i].channel = ""
+		}
+	}
+}
+
 // spreadSegments gives all rows of a chat the first segment that any of them has. It returns the rows without those that were kept
 // only for their segment.
 func spreadSegments(rows []entry) []entry {

@@ -77,6 +77,16 @@ c3,2026-03-01 10:00:06,system,Start,,,alone
 	require.Equal(t, otherMetrics("column segment="), otherMetrics())
 }
 
+func TestSegmentOfASkippedRowGoesToTheChatOnItsChannel(t *testing.T) {
+	require.Equal(t, ",,acme,acme", segmentsIn(t, `chat_id,time,role,text,channel,tenant
+1,2026-03-01 10:00:00,user,Hello,web,
+1,2026-03-01 10:00:01,bot,Hi,web,
+1,2026-03-01 10:00:02,system,Start,telegram,acme
+1,2026-03-01 10:00:03,user,Hello,telegram,
+1,2026-03-01 10:00:04,bot,Hi,telegram,
+`))
+}
+
 func TestEachVisitOfAUserHasItsOwnSegment(t *testing.T) {
 	require.Equal(t, "free,free,pro,pro", segmentsIn(t, `user_id,time,question,answer,plan
 u1,2026-03-01 10:00:00,Hello,Hi,free

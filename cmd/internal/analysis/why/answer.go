@@ -13,6 +13,7 @@ import (
 type Answer struct {
 	Question  *Question // the rate that the answer is about
 	AlsoWorse *Question // the alert's other rate, if that rate has a cause too
+	OtherRate *Answer   // the answer about the alert's other rate, if neither rate has a cause
 
 	Since, Until time.Time // Since is zero if no start was given and no cause was found
 	Now, Before  Share

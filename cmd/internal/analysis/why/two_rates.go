@@ -16,6 +16,9 @@ func (c *Cases) Explain(from, until time.Time) Answer {
 	if b.Causes != nil {
 		a.AlsoWorse = b.Question
 	}
+	if a.Causes == nil {
+		a.OtherRate = &b
+	}
 	return a
 }
 
