@@ -109,7 +109,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 		`Likely cause: device "mobile"\n  \d\d% of 1[78]\d matching bot messages were fallbacks, compared with [34]\d% before\.\n` +
 			`  The rate is not much higher, but the number of matching bot messages rose from the usual 3\d to 1[78]\d\.\n  Example chats: c\d+ and c\d+\n` +
 			`\nThe other bot messages are not affected\.\n  \d% of \d+ bot messages were fallbacks, compared with \d% before\.\n` +
-			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --since=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n$`: func() (string, float64) {
+			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --from=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n$`: func() (string, float64) {
 			if rng.Float64() < 0.85 {
 				return "mobile", 0.4
 			}
@@ -122,7 +122,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 			return "desktop", 0.04
 		},
 		`The problem is not limited to a particular topic, tool or model\.\n  [56]\d% of 211 bot messages were fallbacks, compared with \d+% before\.\n  Example chats: c\d+ and c\d+\n` +
-			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --since=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n\nCheck the bot itself`: func() (string, float64) {
+			`\nThe bot shop had a release at 2026-12-23 23:50 UTC\. To check that release, run: \S+ verdict --from=2026-12-23T23:50:00Z --bot=shop --channel=web --events=\S+/events\.ndjson\n\nCheck the bot itself`: func() (string, float64) {
 			return []string{"desktop", "mobile"}[rng.IntN(2)], 0.6
 		},
 	} {
