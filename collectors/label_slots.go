@@ -33,7 +33,7 @@ func (s *Set) RetiredFamilies() (list []metric.Family) {
 // number of events and needs their whole history. Such a Set must not be saved.
 func (s *Set) KeepRetiredSeries() { s.pairs.KeepRetiredSeries() }
 
-// slotSavers returns what the given modules save in slotsSection, keyed by name.
+// slotSavers returns the states that the given modules save in slotsSection, keyed by name.
 func slotSavers(modules []*Module) map[string]metric.Saver {
 	list := map[string]metric.Saver{}
 	for _, m := range modules {

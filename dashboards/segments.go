@@ -15,7 +15,7 @@ func segmentsModule() module {
 	return module{
 		uid: "bot-segments", title: "Segments", fill: segmentsBoard,
 		description: "Compares the segments that your bots report, such as customers, plans or regions. A chat is counted when it " +
-			"closes, under the first segment that its events named.",
+			"closes, under the first segment in its events.",
 		headlines: func(*board) headlines { return headlines{explains: collectors.Containment.Name} },
 	}
 }
@@ -91,7 +91,7 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 		"each chat, or the attribute bot.segment on a span.")
 }
 
-// segmentAlertChart names the segments that have an alert, which the list of firing alerts does not,
+// segmentAlertChart shows the segments that have an alert, which the list of firing alerts does not,
 // and charts their rates. It draws the usual rate instead of the alert's threshold, whose query is too
 // long to read. The result is nil if the alert is disabled.
 func (b *board) segmentAlertChart(chats outcomeCounts) *panel {

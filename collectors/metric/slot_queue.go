@@ -19,7 +19,7 @@ func (q *slotQueue) Less(i, k int) bool {
 
 func (q *slotQueue) Swap(i, k int) { (*q)[i], (*q)[k] = (*q)[k], (*q)[i] }
 
-func (q *slotQueue) Push(s any) { *q = append(*q, s.(slot)) }
+func (q *slotQueue) Push(s any) { *q = append(*q, s.(slot)) } //nolint:errcheck // only slots are pushed
 
 func (q *slotQueue) Pop() any {
 	last := (*q)[len(*q)-1]

@@ -16,7 +16,7 @@ type closedSegment struct {
 // countSegmentCost handles an event that does not otherwise affect chats. It counts the cost of an
 // LLM call under the segment of the event, or else of the open chat.
 //
-// Decision: Such an event can name the segment of its open chat, unless the chat had timed out when
+// Decision: Such an event can set the segment of its open chat, unless the chat had timed out when
 // the event happened.
 func (f *model) countSegmentCost(ev timedEvent, p pair) {
 	segment := ev.Segment

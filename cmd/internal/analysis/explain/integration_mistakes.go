@@ -222,7 +222,7 @@ var checks = []func(*channelStats) string{
 	func(p *channelStats) string {
 		n := len(p.segments.values)
 		return warnIf(p.segments.looksLikeFreeText() && 10*n >= 9*p.segments.total, "data.segment has %d different values in %d chats; "+
-			"make sure that it names a customer, plan or region, and not a person or a chat", n, p.segments.total)
+			"make sure that it is a customer, plan or region, and not a person or a chat", n, p.segments.total)
 	},
 	func(p *channelStats) string { return p.agents.check("data.agent.id", "parcel-tracking") },
 	func(p *channelStats) string { return p.keys.check("data.event", "order-placed") },

@@ -210,8 +210,8 @@ func (q *Question) Alert() string {
 
 // Names returns the names of all alerts and KPIs that this package can explain.
 func Names() (list []string) {
-	for _, q := range questions {
-		list = append(list, q.names...)
+	for i := range questions {
+		list = append(list, questions[i].names...)
 	}
 	return list
 }

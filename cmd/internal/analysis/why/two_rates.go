@@ -32,7 +32,7 @@ func (a *Answer) isStrongerThan(b *Answer) bool {
 // evidence returns the score (see differenceScore) of the rise in the first cause, or in all cases if no cause has a past to compare with.
 func (a *Answer) evidence() float64 {
 	now, before := a.Now, a.Before
-	if a.Causes != nil && a.Causes[0].Before.All > 0 {
+	if len(a.Causes) > 0 && a.Causes[0].Before.All > 0 {
 		now, before = a.Causes[0].Share, a.Causes[0].Before
 	}
 	if now.Percent() <= before.Percent() {
