@@ -107,7 +107,7 @@ func (b *board) segmentAlertChart(chats outcomeCounts) *panel {
 	segment, window, module := collectors.Segment, metric.OneOf("window", windows...), metric.OneOf(alertModule.Name, moduleOf(b.UID))
 	alerting := promql.Scope{}.Of(&metric.Def{
 		Name: alerts.Name, Type: alerts.Type, Labels: []metric.Label{module, segment, outcomeLabel, window},
-	}).Is(module, module.Values...).AtEnd()
+	}).Is(module, module.Values...)
 	anySegment := b.scope
 	anySegment.TextFilters = nil // the numerator selects the segments
 	rate := func(w, ago promql.Window, of promql.Selector) promql.Expr {
@@ -126,7 +126,9 @@ func (b *board) segmentAlertChart(chats outcomeCounts) *panel {
 		length, err := model.ParseDuration(w)
 		b.errs = append(b.errs, err)
 		of := alerting.Is(window, w)
-		p.query(legend+", last "+w, false, "", rate(promql.Window(w), "", of).AtEndOr(rate(sampledWindow(rules.Duration(length)), "", of)))
+		// AtEndOr evaluates its receiver at the end already, and VictoriaMetrics returns nothing for nested @ modifiers.
+		p.query(legend+", last "+w, false, "", rate(promql.Window(w), "", of).
+			AtEndOr(rate(sampledWindow(rules.Duration(length)), "", of.AtEnd())))
 	}
-	return p.series(legend+", usual", rate(week+":1h", promql.For(day), alerting), dashed()...)
+	return p.series(legend+", usual", rate(week+":1h", promql.For(day), alerting.AtEnd()), dashed()...)
 }
