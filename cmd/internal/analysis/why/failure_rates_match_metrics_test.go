@@ -47,6 +47,7 @@ func TestSharesEqualMetrics(t *testing.T) {
 	shares := map[string]struct{ part, whole string }{
 		"BotChatsAbandoned":       {`bot_chats_outcome_total.*"abandoned"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
 		"BotSilent":               {`bot_chats_outcome_total.*"abandoned"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
+		"BotSegmentUnhealthy":     {`bot_chats_outcome_total.*"abandoned"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
 		"BotHandoverRateHigh":     {`bot_handover_chats_total`, `bot_chats_started_total`},
 		"Containment rate":        {`bot_chats_outcome_total.*"(abandoned|escalated)"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
 		"BotHandoverFell":         {`bot_chats_started_total -bot_handover_chats_total`, `bot_chats_started_total`},
