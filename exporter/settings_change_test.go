@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -128,13 +129,17 @@ func TestSettingsChangeTakesEffectWithinBatch(t *testing.T) {
 }
 
 // requireNoDecrease simulates a scrape and checks that no counter is lower than in the given
-// earlier scrape. It returns the new values, keyed by series.
+// earlier scrape. For a metric with retired label values, it checks the all-time total instead. It
+// returns the new values, keyed by series or, for the totals, by metric name.
 func (r *runningEngine) requireNoDecrease(before map[string]float64) map[string]float64 {
 	r.t.Helper()
-	now := map[string]float64{}
+	now, hasRetired := map[string]float64{}, map[string]bool{}
 	status := r.Read(func(set *collectors.Set) {
 		c := readCounters(set)
 		for i, f := range set.Families() {
+			if f, ok := f.(metric.Retiring); ok {
+				now[f.Def().Name], hasRetired[f.Def().Name] = c.totals[i], f.Retired().Len() > 0
+			}
 			for k, v := range c.values[i] {
 				now[fmt.Sprintf("%s%q", f.Def().Name, f.Labels(nil, k))] = v
 			}
@@ -143,6 +148,11 @@ func (r *runningEngine) requireNoDecrease(before map[string]float64) map[string]
 	require.True(r.t, status.ServesKPIs())
 	r.RecordScrape(status.Position)
 	for id, v := range before {
+		if name, _, isSeries := strings.Cut(id, "["); !isSeries {
+			v *= 1 - roundingTolerance
+		} else if hasRetired[name] {
+			continue
+		}
 		have, ok := now[id]
 		require.True(r.t, ok, "%s has disappeared", id)
 		require.GreaterOrEqual(r.t, have, v, id)
