@@ -341,7 +341,7 @@ func (s *stories) emit(kind string, more ...member) {
 		}
 	}
 	s.maybeAdd(&m, 10, "topic", s.pick(`"billing"`, `"delivery"`, `"returns"`, `"Returns"`, `""`, "null"))
-	s.maybeAdd(&m, 10, "segment", s.pick(`"free"`, `"pro"`, `" pro"`, "42", `""`, "null", "true", `{"id":1}`))
+	m = append(m, segmentField(len(s.events))...)
 	s.maybeAdd(&m, 2, "env", s.pick(`"test"`, `""`, "null", `"production"`))
 	if !strings.HasPrefix(kind, "agent.") || slices.ContainsFunc(more, func(one member) bool { return one.name == "agent" }) {
 		m = append(m, more...)

@@ -73,3 +73,13 @@ func (f *model) forgetSegments(match func(closedSegment) bool) {
 func (f *model) segmentLabels(metric, segment string, p pair) labels {
 	return p.labels(labels{"segment": f.limitPerPair(metric, p, "segment", segment, f.opt.MaxSegments)})
 }
+
+// segmentField returns the segment of the nth generated event, which is missing in most events. It
+// uses no random numbers, so all other fields are the same as without segments.
+func segmentField(n int) members {
+	values := []string{`"free"`, `"pro"`, `" pro"`, "42", `""`, "null", "true", `{"id":1}`}
+	if n%11 != 0 {
+		return nil
+	}
+	return members{{"segment", values[n/11%len(values)]}}
+}
