@@ -164,22 +164,30 @@ func divergingHistories(t *testing.T, end time.Time) []byte {
 	return append(out.Bytes(), "# EOF\n"...)
 }
 
-// labelSetsOf returns all combinations of a metric's label values, each with a leading comma.
+// labelSetsOf returns the label sets of the series that the histories have for a metric.
 func labelSetsOf(d *metric.Def) []string {
+	return labelCombinations(d, func(l metric.Label) []string {
+		switch {
+		case l.Name == collectors.Error.Name:
+			return []string{"", "timeout"}
+		case l.Values == nil:
+			return []string{"x"}
+		}
+		return l.Values
+	})
+}
+
+// labelCombinations returns all combinations of the given values of a metric's labels, each with a
+// leading comma. It leaves out the labels that Prometheus adds.
+func labelCombinations(d *metric.Def, valuesOf func(metric.Label) []string) []string {
 	sets := []string{""}
 	for _, l := range d.Labels {
-		values := l.Values
-		switch {
-		case l.Name == promql.Job.Name || l.Name == promql.Instance.Name:
+		if l.Name == promql.Job.Name || l.Name == promql.Instance.Name {
 			continue
-		case l.Name == collectors.Error.Name:
-			values = []string{"", "timeout"}
-		case values == nil:
-			values = []string{"x"}
 		}
 		var longer []string
 		for _, set := range sets {
-			for _, v := range values {
+			for _, v := range valuesOf(l) {
 				longer = append(longer, fmt.Sprintf("%s,%s=%q", set, l.Name, v))
 			}
 		}

@@ -36,27 +36,21 @@ func retirableHistory(t *testing.T, idle string) (past promtest.History) {
 				names = []string{d.Name + "_sum{", d.Name + "_count{", d.Name + `_bucket{le="1.0",`, d.Name + `_bucket{le="+Inf",`}
 			}
 			for value, samples := range map[string]string{"busy": "0+10x400", "idle": idle} {
-				series := names
-				for _, l := range d.Labels {
-					values := l.Values
+				sets := labelCombinations(d, func(l metric.Label) []string {
 					switch {
 					case l.None:
-						values = []string{value, ""}
+						return []string{value, ""}
 					case canRetire(l):
-						values = []string{value}
-					case values == nil:
-						values = []string{"x"}
+						return []string{value}
+					case l.Values == nil:
+						return []string{"x"}
 					}
-					var longer []string
-					for _, s := range series {
-						for _, v := range values {
-							longer = append(longer, fmt.Sprintf("%s%s=%q,", s, l.Name, v))
-						}
+					return l.Values
+				})
+				for _, name := range names {
+					for _, labels := range sets {
+						past.Load(t, 2*time.Minute, name+`job="x"`+labels+"} "+samples)
 					}
-					series = longer
-				}
-				for _, s := range series {
-					past.Load(t, 2*time.Minute, s+`job="x"} `+samples)
 				}
 			}
 		}

@@ -44,7 +44,7 @@ const (
 	isAutomated // a column other than the role shows that the bot wrote the row
 	isManual    // a column other than the role shows that a human agent wrote the row
 	isHandover  // a row: the chat was handed over; a message: the request follows it
-	onlySegment // the row is no message, and is kept only to give its chat a segment
+	onlySegment // the row is not a message, and is kept only to give its chat a segment
 )
 
 func (e *entry) is(f flags) bool { return e.flags&f != 0 }
@@ -79,7 +79,7 @@ func (e *entry) appendTo(b []byte) []byte {
 	for _, s := range e.texts() {
 		b = append(append(b, byte(len(*s))), *s...)
 	}
-	// The segment needs no length, so the fingerprint of a table without segments is the same as in earlier releases.
+	// The segment comes last, so it needs no length and takes no space in a table without segments.
 	return append(b, e.segment...)
 }
 

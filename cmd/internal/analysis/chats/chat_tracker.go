@@ -59,7 +59,7 @@ type Release struct {
 type Reader struct {
 	Bot, Channel string // filters; empty matches all
 	ForgetEnded  bool   // to save memory, keep only the session number of a chat once it has ended
-	// Segment is a further filter. The callbacks also get the chats of other segments, because a chat's segment may be named only by
+	// Segment is a further filter. The callbacks also get the chats of other segments, because a chat's segment may appear only in
 	// its last event. They must use Selects to apply the filter.
 	Segment string
 	// Configured must be set to the exporter's settings if the Reader was created with other idle timeouts. A chat then keeps its

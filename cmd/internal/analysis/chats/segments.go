@@ -13,21 +13,21 @@ import (
 )
 
 // Membership records the segment of a chat, as indexes into Reader.Values. Any event of the chat can
-// name the segment, so the values are final only when all events have been read.
+// set the segment, so the values are final only when all events have been read.
 //
 // If a short idle timeout splits a chat that the metrics count as one, the parts share a Membership.
 type Membership struct {
 	// Counted is the segment under which the metrics count the chat. It is the first segment that an
-	// event names while the chat is open.
+	// event reports while the chat is open.
 	Counted uint32
 
-	named     uint32 // the first segment that any event names, even before the chat opens or after it ends
+	named     uint32 // the first segment that any event reports, even before the chat opens or after it ends
 	unmatched int    // events that are not yet included in Reader.Matched
 	resumable int64  // time until which the metrics keep the chat open, in Unix nanoseconds; see Reader.paused
 }
 
 // OfEvents returns the segment to which the chat's calls and ratings belong. Unlike Counted, it is
-// also set if only an event outside the open chat names a segment, such as a late CSAT rating.
+// also set if only an event outside the open chat has a segment, such as a late CSAT rating.
 func (m *Membership) OfEvents() uint32 { return cmp.Or(m.Counted, m.named) }
 
 // Selects reports whether the segment with the given ID passes the Segment filter.
