@@ -140,6 +140,14 @@ func unpackCause(message string, found *attributes) {
 	found.add(causeAttribute, string(causeOfMessage(message)))
 }
 
+// noteStatusMessage records whether the message of a span's status names a timeout, which .NET reports nowhere else. A cancellation
+// is not recorded, because the message may quote a provider's error.
+func (s *Span) noteStatusMessage(message string) {
+	if message != "" && causeOfMessage(message) == timedOut {
+		s.attrs.add(causeAttribute, string(timedOut))
+	}
+}
+
 // vagueErrors lists error types that say no more than the status ERROR does. The number is the code
 // of the DOMException that JavaScript throws for an aborted operation.
 var vagueErrors = []string{"", otherError, "Error", "Exception", "error", "unknown", "DOMException", "20"}

@@ -44,7 +44,7 @@ func detectLogfireStream(s *Step) {
 	}
 	if took, ok := s.attrs.number("duration"); ok && s.attrs.text("logfire.span_type") == "log" {
 		s.start = s.end - min(s.end, uint64(max(0, took)*1e9))
-	} else if !s.hasTokens() && s.errorName == "" && s.text(responseID) == "" {
+	} else if !s.hasTokens() && s.Succeeded() && s.text(responseID) == "" {
 		s.activity = ignored
 	}
 }

@@ -102,6 +102,7 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 	selector := w.decoder.forSpan(s, w.attrs[:0])
 	var storage [3][16]byte // IDs must be copied because the buffer is reused
 	traceID, spanID, parentID := storage[0][:0], storage[1][:0], storage[2][:0]
+	var statusMessage string
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
@@ -153,7 +154,10 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 			s.addLink(binaryID(of, span))
 		case 15:
 			w.message(func(n protowire.Number) {
-				if n == 3 {
+				switch n {
+				case 2:
+					statusMessage = w.text()
+				case 3:
 					s.status = trace.Status_StatusCode(w.varint())
 				}
 			})
@@ -165,6 +169,7 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 	w.attrs = selector.finish()
 	s.attrs = append(s.attrs, w.attrs...)
 	clear(w.attrs) // the pool must not keep long values in memory
+	s.noteStatusMessage(statusMessage)
 	s.adoptEventUsage()
 	return s
 }

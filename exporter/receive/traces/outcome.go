@@ -45,7 +45,10 @@ func (s *Step) readOutcome() {
 		s.errorName = strings.TrimSuffix(class, "'>")
 	}
 	s.cause = causeOf(s.errorName, s.attrs)
-	if isVague(s.errorName) || s.errorName == lastType || s.cause == canceled && lastCause == timedOut {
+	switch {
+	case s.cause == timedOut && lastCause == canceled: // the runtime has implemented the timeout by cancellation
+		s.exception = cmp.Or(s.exception, lastType)
+	case isVague(s.errorName), s.errorName == lastType, s.cause == canceled && lastCause == timedOut:
 		s.cause = cmp.Or(lastCause, s.cause) // the exception has a message, so it says more than error.type
 	}
 	switch {
@@ -144,11 +147,40 @@ func reconcileTree(root *node) {
 	reconcileOutcomes(steps)
 }
 
+// hasOutput reports whether the span shows that a model has produced output. A stream that is
+// canceled usually has no token counts, but the time of its first chunk is known.
+func (s *Step) hasOutput() bool {
+	outputTokens, _ := s.tokens(output)
+	hasFirstChunk := s.text(firstChunk) != "" || s.text(firstChunkMillis) != ""
+	ranToEnd := s.Succeeded() && s.hasFinalAnswer()
+	return outputTokens > 0 || hasFirstChunk || ranToEnd
+}
+
+// minHangTime is how long a canceled LLM call must have gone without a response to count as failed.
+const minHangTime = 10 * time.Second
+
+// hasHung reports whether an LLM call was canceled after a long wait without any response. Some SDKs,
+// such as OpenAI's for JavaScript, report a timeout in the same words as a user's stop.
+func (s *Step) hasHung() bool {
+	if s.kind != event.LLMCalled || s.cause != canceled || s.duration() < minHangTime {
+		return false
+	}
+	return !s.hasResponse()
+}
+
+// hasResponse reports whether the span, or a nested span for the same call, shows that the provider has begun to respond.
+func (s *Step) hasResponse() bool {
+	return s.hasOutput() || s.text(responseID) != "" || slices.ContainsFunc(s.inner, (*Step).hasResponse)
+}
+
 // reportedError returns the error for the step's event. An LLM call without tokens or an error takes
 // the error of a span that duplicates it, because some frameworks, such as BeeAI, mark only the
 // outer of two spans as failed. If the call has tokens, the model responded and the error is the
 // framework's own.
 func (s *Step) reportedError() string {
+	if s.hasHung() {
+		return string(timedOut)
+	}
 	if s.errorName != "" || s.controlFlow || s.kind != event.LLMCalled || s.hasTokens() || !s.isLastWithin(s.outer) {
 		return s.errorName
 	}

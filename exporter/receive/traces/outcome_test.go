@@ -59,7 +59,7 @@ func TestErrorTypesAndMessagesAreClassified(t *testing.T) {
 			if c.fails {
 				want = c.class
 			}
-			call := attrMap{"gen_ai.operation.name": "chat", "event": thrown(c.class, c.message)}
+			call := attrMap{"gen_ai.operation.name": "chat", "answer began": 1, "event": thrown(c.class, c.message)}
 			require.Equal(t, want, eventOf(t, merged(call, attrMap{"error.type": c.class})).Data["error"], "with error.type")
 			require.Equal(t, map[bool]string{false: "call ok, answered", true: "call " + c.class + ", unanswered"}[c.fails],
 				outcomesInChat(t, testSpan{"s/1", 0, 9, merged(call, attrMap{"gen_ai.conversation.id": "c", statusError: true})}))
@@ -112,15 +112,17 @@ func TestOutcomeDependsOnEnclosingAndNestedSpans(t *testing.T) {
 	call := func(id string, end uint64, attrs attrMap) testSpan {
 		return testSpan{id, 1, end, merged(attrMap{"gen_ai.operation.name": "chat"}, attrs)}
 	}
-	stop, bare := attrMap{"error": "CancelledError"}, attrMap{statusError: true}
-	level := attrMap{"langfuse.observation.level": "ERROR"}
+	const firstChunk = "gen_ai.response.time_to_first_chunk" // the user stops a reply that has begun
+	stop, bare := attrMap{"error": "CancelledError", firstChunk: 0.1}, attrMap{statusError: true, firstChunk: 0.1}
+	level := attrMap{"langfuse.observation.level": "ERROR", firstChunk: 0.1}
 	for name, c := range map[string]struct {
 		spans    []testSpan
 		want     string
 		answered bool
 	}{
-		"stop":                     {[]testSpan{run(stop), call("s/2<1", 4999, stop)}, "call ok, run success", true},
-		"stop after a retry":       {[]testSpan{run(attrMap{"error": "RateLimit", "exception": "CancelledError"})}, "run success", true},
+		"stop": {[]testSpan{run(stop), call("s/2<1", 4999, stop)}, "call ok, run success", true},
+		"stop after a retry": {
+			[]testSpan{run(attrMap{"error": "RateLimit", "exception": "CancelledError", firstChunk: 0.1})}, "run success", true},
 		"error during the cleanup": {[]testSpan{run(attrMap{"error": "CancelledError", "exception": "OSError"})}, "run failed", false},
 		"bare status around a stop": {
 			[]testSpan{run(bare), {"s/2<1", 0, 5000, bare}, call("s/3<2", 4999, stop)}, "call ok, run success", true},

@@ -17,6 +17,7 @@ type contents struct {
 	hasProperID bool // some span has a conversation ID that is not in sessionAttributes
 	hasLLMWork  bool // some span is an agent run or an LLM call that generates text
 	hasTools    bool
+	output      lastOutput
 
 	reply               *node  // the result of replySpan
 	firstCall, lastCall *node  // LLM calls that generate text; nil if there are none
@@ -42,8 +43,10 @@ func (n *node) survey() {
 			child.survey()
 			in.addNames(child)
 			in.addWork(child.contents)
+			in.output.add(child.contents.output)
 		}
 	}
+	in.output.addOwn(n)
 	if id, attribute := n.Conversation(); id != "" && !slices.Contains(sessionAttributes, attribute) {
 		in.hasProperID = true
 	}
@@ -51,7 +54,7 @@ func (n *node) survey() {
 	case n.kind == event.AgentFinished:
 		in.hasLLMWork = true
 	case n.kind == event.ToolCalled: // calls within a tool do not belong to the conversation with the user
-		*in = contents{hasProperID: in.hasProperID, hasLLMWork: in.hasLLMWork, hasTools: true, start: n.start, end: n.end}
+		*in = contents{hasProperID: in.hasProperID, hasLLMWork: in.hasLLMWork, hasTools: true, output: in.output, start: n.start, end: n.end}
 	case n.isChatCall():
 		// A pause within a call precedes a retry. A guessed call may instead be a session that reports its total tokens.
 		in.hasLLMWork, in.start, in.end, in.paused = true, n.start, n.end, in.paused && n.guessed

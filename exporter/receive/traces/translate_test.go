@@ -47,6 +47,8 @@ func (r testSpan) proto() (*trace.Span, string) {
 		case "error":
 			s.Status = &trace.Status{Code: trace.Status_STATUS_CODE_ERROR}
 			s.Events = append(s.Events, &trace.Span_Event{Name: exceptionEvent, Attributes: keyValues(attrMap{"exception.type": v})})
+		case "status message":
+			s.Status = &trace.Status{Code: trace.Status_STATUS_CODE_ERROR, Message: v.(string)}
 		case "remote": // the parent is in another process
 			s.Flags = isRemote
 		case "server":

@@ -160,7 +160,7 @@ func (c *TurnAssembler) finalize(e *exchange) {
 	if e.reply == nil { // a late answer for a turn that ended with its last step
 		return
 	}
-	e.answered = !e.reply.failed()
+	e.answered = !e.decidingSpan().failed()
 	for _, root := range e.roots {
 		e.language = cmp.Or(e.language, root.find(language))
 		if e.agent == nil {
@@ -178,6 +178,16 @@ func (c *TurnAssembler) finalize(e *exchange) {
 	case e.awaitsTool():
 		c.deferAnswer(e)
 	}
+}
+
+// decidingSpan returns the span whose outcome is that of the turn. If a canceled span does not contain
+// the turn's LLM calls, for example because the context was not passed on, the last call decides.
+func (e *exchange) decidingSpan() *node {
+	callsAreElsewhere := e.lastCall != nil && e.reply.contents.lastCall == nil
+	if e.reply.cause == canceled && callsAreElsewhere && e.lastCall.hasOutput() {
+		return e.lastCall
+	}
+	return e.reply
 }
 
 // describe finds the user of a new turn, and fills in the turn's summary.

@@ -9,38 +9,145 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// failed reports whether the span ended with an error. If its status is unset, it takes the result
-// of a child span, normally the child that ended last. Errors in earlier children are ignored,
-// because a retry may have succeeded.
+// ending says how the work in a span has ended.
+type ending uint8
+
+const (
+	endsWell ending = iota
+	endsWithError
+	endsCanceled
+)
+
+// failed reports whether the span has left the user without a reply. A user's stop cannot always be
+// told from a timeout, so canceled work has failed unless the model had already produced output.
 func (n *node) failed() bool {
-	if n.errorName != "" || n.raised && n.attrs.text(langSmith.attribute) != "" { // LangSmith always sets the status to OK
-		return true
+	end := n.ending()
+	if end == endsCanceled {
+		return !n.contents.output.produced
 	}
-	if n.status == trace.Status_STATUS_CODE_OK || n.controlFlow {
-		return false
+	return end == endsWithError
+}
+
+// ending returns how the span has ended. If the span itself does not say, it takes the ending of a
+// child span, normally the child that ended last. Errors in earlier children are ignored, because a
+// retry may have succeeded.
+func (n *node) ending() ending {
+	raisedInLangSmith := n.raised && n.attrs.text(langSmith.attribute) != "" // LangSmith always sets the status to OK
+	switch {
+	case n.errorName != "", raisedInLangSmith:
+		return endsWithError
+	case n.cause == canceled:
+		return endsCanceled
+	case n.controlFlow:
+		return endsWell
+	case n.status == trace.Status_STATUS_CODE_OK:
+		return n.endingDespiteOK()
+	case n.isRequest(): // the server span itself rarely reflects an agent's errors
+		return endingOf(n.contents.reply)
 	}
-	if n.isRequest() { // the server span itself rarely reflects an agent's errors
-		answer := n.contents.reply
-		return answer != nil && answer.failed()
+	return n.endingOfLastStep()
+}
+
+// endingOf is like [node.ending], but also accepts nil.
+func endingOf(n *node) ending {
+	if n == nil {
+		return endsWell
 	}
-	var last *node
+	return n.ending()
+}
+
+// endingDespiteOK returns the ending of a span that has the status OK. An application sets that
+// status to say that it has handled an error, but a framework sets it whatever has happened inside.
+func (n *node) endingDespiteOK() ending {
+	modelResponded := n.isChatCall() && n.hasOutput()
+	if !n.isFromFramework() || modelResponded {
+		return endsWell
+	}
+	return endingOf(n.lastChild(func(child *node) bool { return child.contents.hasLLMWork && child.kind != event.ToolCalled }))
+}
+
+// isFromFramework reports whether an LLM framework or its instrumentation has created the span. Logfire
+// and Langfuse also mark the plain spans that an application creates with their SDKs.
+func (n *node) isFromFramework() bool {
+	return n.dedupKey != "" || slices.ContainsFunc(conventions, func(c convention) bool {
+		kind := n.attrs.text(c.attribute)
+		return kind != "" && kind != "span"
+	})
+}
+
+// endingOfLastStep returns the ending of a span that has no status.
+func (n *node) endingOfLastStep() ending {
+	last := n.lastChild(func(child *node) bool { return child.scope == n.scope })
+	// A span that the application has put around a framework often does not record exceptions.
+	if reply := n.contents.reply; n.dedupKey == "" && reply != nil && reply.scope != n.scope && reply.kind != event.ToolCalled {
+		if last == nil || last.end <= reply.start {
+			return reply.ending()
+		}
+	}
+	end := endingOf(last)
+	if end == endsWell {
+		return endsWell
+	}
+	// Applications routinely cancel helper tasks, such as a typing indicator, when the reply is complete.
+	if end == endsCanceled && !last.contents.hasLLMWork {
+		return endsWell
+	}
+	// A later LLM call, tool call or agent run from another instrumentation may have succeeded.
+	recovered := slices.ContainsFunc(n.children, func(child *node) bool {
+		return child.Step != nil && child.hasOwnEvent() && child.end > last.end && !child.failed()
+	})
+	if recovered {
+		return endsWell
+	}
+	return end
+}
+
+// lastChild returns the waiting child that ended last among those that pass the test, or nil.
+func (n *node) lastChild(test func(child *node) bool) (last *node) {
 	for _, child := range n.children {
-		if child.Step != nil && child.scope == n.scope && !child.evaluationOnly && (last == nil || child.end > last.end) {
+		if child.Step == nil || child.evaluationOnly || !test(child) {
+			continue
+		}
+		if last == nil || child.end > last.end {
 			last = child
 		}
 	}
-	// A span that the application has put around a framework often does not record exceptions.
-	if n.dedupKey == "" {
-		if answer := n.contents.reply; answer != nil && answer.scope != n.scope && answer.kind != event.ToolCalled &&
-			(last == nil || last.end <= answer.start) {
-			return answer.failed()
-		}
+	return last
+}
+
+// lastOutput says whether the last LLM call within a span has produced output.
+type lastOutput struct {
+	interval // of the call; zero if the span has no LLM calls
+	produced bool
+}
+
+// add takes another call into account, which starts after the calls that were added so far. Calls that
+// end together are judged together, because they were canceled at once or report the same call.
+func (o *lastOutput) add(next lastOutput) {
+	switch {
+	case next.end == 0 && o.end == 0:
+		o.produced = o.produced || next.produced
+	case next.start >= o.end, next.end > o.end+unwindTime:
+		*o = next
+	case o.endGap(next.interval) <= unwindTime:
+		o.end = max(o.end, next.end)
+		o.produced = o.produced || next.produced
 	}
-	// The span has not failed if a later LLM call, tool call or agent run from another
-	// instrumentation succeeded.
-	return last != nil && last.failed() && !slices.ContainsFunc(n.children, func(child *node) bool {
-		return child.Step != nil && child.hasOwnEvent() && child.end > last.end && !child.failed()
-	})
+}
+
+// addOwn takes the enclosing span into account, after all its children.
+func (o *lastOutput) addOwn(n *node) {
+	_, spoke := n.latency() // a voice agent reports the latency when it starts to speak
+	hasCalls := o.end != 0
+	switch {
+	case n.isChatCall():
+		o.interval = n.interval()
+		o.produced = o.produced || n.hasOutput()
+	case spoke:
+		o.produced = true
+	case !hasCalls: // an agent's token total says nothing about its last call, unless it is the only evidence
+		o.produced = o.produced || n.hasOutput()
+	}
 }
 
 // replySpan returns the descendant that most likely produced the reply, or nil. The contents of the

@@ -1,0 +1,158 @@
+package traces
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+	trace "go.opentelemetry.io/proto/otlp/trace/v1"
+	"google.golang.org/protobuf/encoding/protojson"
+	"google.golang.org/protobuf/proto"
+)
+
+// ownSpan returns the span that an application puts around a turn.
+func ownSpan(end uint64, attrs ...attrMap) testSpan {
+	return testSpan{"app/1", 0, end, merged(append(attrs, attrMap{"gen_ai.conversation.id": "c"})...)}
+}
+
+func llmSpan(id string, start, end uint64, attrs ...attrMap) testSpan {
+	return testSpan{id, start, end, merged(append(attrs, attrMap{"gen_ai.operation.name": "chat"})...)}
+}
+
+// asJSON converts a protobuf request to JSON. The IDs are in base64 instead of hex, which the decoder tolerates.
+func asJSON(t *testing.T, request []byte) []byte {
+	t.Helper()
+	var data trace.TracesData
+	require.NoError(t, proto.Unmarshal(request, &data))
+	text, err := protojson.Marshal(&data)
+	require.NoError(t, err)
+	return text
+}
+
+func TestStatusMessageRevealsOnlyTimeouts(t *testing.T) {
+	const (
+		dotNET  = "System.Threading.Tasks.TaskCanceledException"
+		timeout = "The request was canceled due to the configured HttpClient.Timeout of 5 seconds elapsing."
+	)
+	for name, c := range map[string]struct {
+		attrs attrMap
+		want  string
+	}{
+		"timeout":                {attrMap{"error.type": dotNET, "status message": timeout}, "call " + dotNET},
+		"timeout with exception": {attrMap{"event": thrown(dotNET, "A task was canceled."), "status message": timeout}, "call " + dotNET},
+		"stop":                   {attrMap{"error.type": dotNET, "status message": "A task was canceled."}, "call ok"},
+		"interrupt":              {attrMap{"error.type": "GraphInterrupt", "status message": "Extend the deadline?"}, "call ok"},
+		"quoted cancellation":    {attrMap{"event": thrown("ServerError", ""), "status message": "upstream: context canceled"}, "call ServerError"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			request := requestOf(shop, llmSpan("s/1", 0, 5000, c.attrs))
+			for isJSON, body := range map[bool][]byte{false: request, true: asJSON(t, request)} {
+				spans, err := readSpans(body, isJSON)
+				require.NoError(t, err)
+				require.NotContains(t, strings.ToLower(string(Pack(spans))), "elapsing", "the message must not be stored")
+				var r pipeline
+				r.translator().Translate(repack(t, spans), &r.dedup, alreadyStored)
+				require.Equal(t, c.want, outcomes(r.events), "JSON: %v", isJSON)
+			}
+		})
+	}
+}
+
+func TestCanceledTurnIsAnsweredOnlyAfterOutput(t *testing.T) {
+	abort := attrMap{"error": "APIUserAbortError"}
+	chunk := attrMap{"answer began": 100}
+	tokens := attrMap{"gen_ai.usage.output_tokens": 7}
+	tool := attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "search"}
+	for name, c := range map[string]struct {
+		spans []testSpan
+		want  string
+	}{
+		"stop after the first chunk": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, chunk)}, "call ok, answered"},
+		"stop with output tokens": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, tokens)}, "call ok, answered"},
+		"stop before the first chunk": {
+			[]testSpan{ownSpan(2000, abort), llmSpan("sdk/2<1", 1, 2000, abort)}, "call ok, unanswered"},
+		"the provider hangs": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort)}, "call timeout, unanswered"},
+		"only the response's ID is recorded": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, attrMap{responseIDAttribute: "r"})}, "call ok, unanswered"},
+		"the turn's span does not record the abort": {
+			[]testSpan{ownSpan(30_000), llmSpan("sdk/2<1", 1, 30_000, abort)}, "call timeout, unanswered"},
+		"the call's span does not record the abort": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000)}, "call ok, unanswered"},
+		"the second call of a tool loop hangs": {
+			[]testSpan{ownSpan(30_000, abort, tokens), llmSpan("sdk/2<1", 1, 900, tokens), llmSpan("sdk/3<1", 1000, 30_000, abort)},
+			"call ok, call timeout, unanswered"},
+		"a call within a tool hangs": {
+			[]testSpan{
+				ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 900, tokens), {"sdk/3<1", 950, 30_000, merged(tool, abort)},
+				llmSpan("sdk/4<3", 1000, 30_000, abort),
+			},
+			"call ok, call timeout, tool ok, unanswered"},
+		"a title is generated while the reply hangs": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort), llmSpan("sdk/3<1", 5, 900, tokens)},
+			"call ok, call timeout, unanswered"},
+		"only the inner of two spans has the first chunk": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("framework/2<1", 1, 30_000, abort), llmSpan("sdk/3<2", 2, 30_000, chunk)},
+			"call ok, answered"},
+		"the call is beside the turn's span": {
+			[]testSpan{ownSpan(4000, abort), {"sdk/2<1", 1, 5, tool}, llmSpan("sdk/3", 10, 3900, abort, chunk)},
+			"call ok, tool ok, answered"},
+		"a fallback model answers": {
+			[]testSpan{ownSpan(32_000), llmSpan("sdk/2<1", 1, 30_000, abort), llmSpan("sdk/3<1", 30_001, 32_000)},
+			"call ok, call timeout, answered"},
+		"the application apologizes": {
+			[]testSpan{ownSpan(30_000, attrMap{"went well": true}), llmSpan("sdk/2<1", 1, 30_000, abort)}, "call timeout, answered"},
+		"a helper task is canceled after the reply": {
+			[]testSpan{ownSpan(2000), llmSpan("sdk/2<1", 1, 1900), {"app/3<1", 0, 1950, abort}}, "call ok, answered"},
+		"the user interrupts a voice agent": {
+			[]testSpan{
+				{"livekit/1", 0, 4000, attrMap{"name": agentTurn, "gen_ai.conversation.id": "c", "lk.e2e_latency": 0.8}},
+				llmSpan("livekit/2<1", 1, 4000, abort),
+			},
+			"call ok, answered"},
+		"an interrupt needs no output": {[]testSpan{ownSpan(2000, attrMap{"error": "GraphInterrupt"})}, ", answered"},
+		"no call":                      {[]testSpan{ownSpan(2000, abort)}, ", unanswered"},
+	} {
+		t.Run(name, func(t *testing.T) { require.Equal(t, c.want, outcomesInChat(t, c.spans...)) })
+	}
+}
+
+func TestOnlyTheApplicationsOKOverridesAFailedReply(t *testing.T) {
+	ok, failure := attrMap{"went well": true}, attrMap{"error": "Boom"}
+	workflow := attrMap{"traceloop.span.kind": "workflow", "traceloop.entity.name": "w"}
+	agent := attrMap{"openinference.span.kind": "AGENT", "agent.name": "a"}
+	failedCall := llmSpan("sdk/9<1", 10, 900, failure)
+	for name, c := range map[string]struct {
+		spans    []testSpan
+		answered bool
+	}{
+		"own span":          {[]testSpan{ownSpan(1000, ok), failedCall}, true},
+		"own Logfire span":  {[]testSpan{ownSpan(1000, ok, attrMap{"logfire.span_type": "span"}), failedCall}, true},
+		"own Langfuse span": {[]testSpan{ownSpan(1000, ok, attrMap{"langfuse.observation.type": "span"}), failedCall}, true},
+		"agent":             {[]testSpan{ownSpan(1000, ok, agent), failedCall}, false},
+		"chain":             {[]testSpan{ownSpan(1000, ok, attrMap{"openinference.span.kind": "CHAIN"}), failedCall}, false},
+		"workflow around a failed agent": {
+			[]testSpan{ownSpan(1000, ok, workflow), {"app/2<1", 1, 950, merged(agent, failure)}}, false},
+		"agent inside an own span without a status": {
+			[]testSpan{ownSpan(1000), {"agno/2<1", 1, 950, merged(agent, ok)}, llmSpan("agno/3<2", 10, 900, failure)}, false},
+		"agent inside an own span with the status OK": {
+			[]testSpan{ownSpan(1000, ok), {"agno/2<1", 1, 950, merged(agent, ok)}, llmSpan("agno/3<2", 10, 900, failure)}, true},
+		"a hook runs after the failed call": {
+			[]testSpan{ownSpan(1000, ok, agent), failedCall, {"app/3<1", 910, 950, merged(ok, attrMap{"session.id": "c"})}}, false},
+		"the call is aborted":  {[]testSpan{ownSpan(1000, ok, agent), llmSpan("sdk/2<1", 10, 900, attrMap{"error": "AbortError"})}, false},
+		"a retry succeeds":     {[]testSpan{ownSpan(1000, ok, agent), failedCall, llmSpan("sdk/3<1", 910, 990)}, true},
+		"only a tool fails":    {[]testSpan{ownSpan(1000, ok, agent), {"sdk/2<1", 1, 900, merged(failure, attrMap{"gen_ai.tool.type": "function"})}}, true},
+		"the agent takes over": {[]testSpan{ownSpan(1000, ok, workflow), {"app/2<1", 1, 500, merged(agent, failure)}, llmSpan("sdk/3<1", 510, 990)}, true},
+		"embeddings fail after the reply": {
+			[]testSpan{
+				ownSpan(1000, ok, agent), llmSpan("sdk/2<1", 1, 500),
+				{"sdk/3<1", 510, 990, merged(failure, attrMap{"gen_ai.operation.name": "embeddings"})},
+			}, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, c.answered, strings.HasSuffix(outcomesInChat(t, c.spans...), ", answered"))
+		})
+	}
+}
