@@ -73,7 +73,7 @@ func malformed(format string, args ...any) error {
 }
 
 // maxText is the length in bytes to which strings are truncated during decoding. Longer strings are
-// prompts or responses, which this package can do without.
+// prompts or responses. If they contain JSON, they are replaced with an outline instead; see [outlineJSON].
 const maxText = 64 << 10
 
 var errWrongSignal = malformed("request body does not match the endpoint: send traces to /v1/traces, logs to /v1/logs and CloudEvents " +

@@ -26,7 +26,8 @@ type listKeys [3]string
 // eachInJSON passes every span or log record of an OTLP/JSON request to the callback. It holds only
 // one record in memory at a time, unless records precede their resource or scope.
 func (d *Decoder) eachInJSON(in io.Reader, names listKeys, each func(record jsontext.Value, scope string, from *Resource) error) error {
-	texts := &stringTruncator{in: in}
+	texts := newRecordLimiter(in)
+	defer texts.release()
 	reader := jsontext.NewDecoder(texts, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 	value := func() (jsontext.Value, error) {
 		texts.recordBytes = 0

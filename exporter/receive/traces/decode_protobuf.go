@@ -234,7 +234,7 @@ func (w *protoReader) value(a *attribute) {
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
-			a.text, a.kind = w.text(), isText
+			a.text, a.kind = w.attributeText(), isText
 		case 2:
 			a.integer, a.kind = int64(min(w.varint(), 1)), isBool
 		case 3:
@@ -255,7 +255,7 @@ func (w *protoReader) value(a *attribute) {
 func (w *protoReader) stringValue() (text string) {
 	w.message(func(n protowire.Number) {
 		if n == 1 {
-			text = w.text()
+			text = w.attributeText()
 		}
 	})
 	return text

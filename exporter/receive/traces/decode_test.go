@@ -20,7 +20,7 @@ func TestLongJSONStringsAreTruncatedSafely(t *testing.T) {
 	for _, escaped := range []string{`\"`, `\\`, `\n`, `\u00e9`, `é`, `\\\"`, `\u0022`} {
 		for at := maxText - 12; at < maxText+3; at++ {
 			sent := `{"text":"` + escaped + strings.Repeat("a", at) + escaped + strings.Repeat("b", 100) + `","` + escaped + `":7}`
-			short, err := io.ReadAll(&stringTruncator{in: strings.NewReader(sent)})
+			short, err := io.ReadAll(newRecordLimiter(strings.NewReader(sent)))
 			require.NoError(t, err)
 			var want, have map[string]any
 			require.NoError(t, json.Unmarshal([]byte(sent), &want))

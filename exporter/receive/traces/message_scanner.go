@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"io"
 	"strings"
 	"sync"
 
@@ -18,8 +19,12 @@ var jsonDecoders = sync.Pool{New: func() any { return new(jsonDecoder) }}
 func newJSONDecoder(text string) *jsonDecoder {
 	d, _ := jsonDecoders.Get().(*jsonDecoder)
 	d.reader.Reset(text)
-	d.Reset(&d.reader, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
+	d.readFrom(&d.reader)
 	return d
+}
+
+func (d *jsonDecoder) readFrom(in io.Reader) {
+	d.Reset(in, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
 }
 
 func (d *jsonDecoder) release() {
@@ -76,16 +81,32 @@ type messageScanner struct {
 // scanMessages summarizes the messages in JSON text. The result is empty if the text is invalid or
 // truncated, because the last message is then unknown.
 func scanMessages(text string) messageList {
-	if !strings.HasPrefix(text, "[") && !strings.HasPrefix(text, "{") {
+	if !mayBeJSON(text) {
 		return messageList{}
 	}
-	s := messageScanner{jsonDecoder: newJSONDecoder(text)}
-	defer s.release()
+	if list, ok := outlinedMessages(text); ok {
+		return list
+	}
+	d := newJSONDecoder(text)
+	defer d.release()
+	list, _ := readMessages(d)
+	return list
+}
+
+// mayBeJSON reports whether text starts like a JSON array or object.
+func mayBeJSON[T string | []byte](text T) bool {
+	return len(text) > 0 && (text[0] == '[' || text[0] == '{')
+}
+
+// readMessages summarizes the messages in the decoder's next value, and reports whether that value is valid.
+func readMessages(d *jsonDecoder) (list messageList, ok bool) {
+	s := messageScanner{jsonDecoder: d}
 	s.value(false)
-	if s.endLooseParts(); s.failed {
-		return messageList{}
+	s.endLooseParts()
+	if s.failed {
+		return messageList{}, false
 	}
-	return s.list
+	return s.list, true
 }
 
 // value reads the next value. The argument says whether the objects in it are tool requests.
@@ -179,8 +200,13 @@ func (s *messageScanner) endLooseParts() {
 // text reads the next value and returns it without unescaping if it is a string. The result is
 // valid until the next read.
 func (s *messageScanner) text() []byte {
+	if s.PeekKind() != '"' {
+		s.check(s.SkipValue()) // unlike ReadValue, this does not hold a large value in memory
+		return nil
+	}
 	value, err := s.ReadValue()
-	if s.check(err); value.Kind() != '"' {
+	s.check(err)
+	if err != nil {
 		return nil
 	}
 	return value[1 : len(value)-1]

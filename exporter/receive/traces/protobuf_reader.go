@@ -86,10 +86,51 @@ func (w *protoReader) skip() {
 // a character.
 func (w *protoReader) text() string { return w.strings.get(w.raw()) }
 
+// attributeText is like text, but returns the outline of JSON that is longer than maxText.
+func (w *protoReader) attributeText() string {
+	size := w.size()
+	if size <= maxText || w.packed {
+		return w.strings.get(w.take(size))
+	}
+	if !w.need(maxText) {
+		return ""
+	}
+	head := w.buffer[w.at : w.at+maxText]
+	text := w.strings.get(head)
+	field := &fieldReader{w, size}
+	if mayBeJSON(head) {
+		text = cmp.Or(outlineJSON(field, maxText), text)
+	}
+	w.discard(field.left)
+	return text
+}
+
+// fieldReader reads the rest of a length-delimited field.
+type fieldReader struct {
+	w    *protoReader
+	left uint64
+}
+
+func (r *fieldReader) Read(p []byte) (int, error) {
+	if r.left == 0 {
+		return 0, io.EOF
+	}
+	if !r.w.need(1) {
+		return 0, r.w.err
+	}
+	buffered := r.w.buffer[r.w.at:r.w.full]
+	n := copy(p, buffered[:min(uint64(len(buffered)), r.left)])
+	r.w.at += n
+	r.left -= uint64(n)
+	return n, nil
+}
+
 // raw returns up to maxText bytes of a length-delimited field. The result is valid until the next
 // read.
-func (w *protoReader) raw() []byte {
-	size := w.size()
+func (w *protoReader) raw() []byte { return w.take(w.size()) }
+
+// take is like raw for a field whose size has been read.
+func (w *protoReader) take(size uint64) []byte {
 	short := int(min(size, maxText))
 	if !w.need(short) {
 		return nil

@@ -168,6 +168,19 @@ func oneSpanPerRequest(requests []recorded) (all []recorded) {
 	return all
 }
 
+// messageListStart matches the beginning of an attribute with a list of input messages.
+var messageListStart = regexp.MustCompile(
+	`"key":\s*"(input|gen_ai\.input\.messages|ai\.prompt\.messages)",\s*"value":\s*\{\s*"stringValue":\s*"\[\{`)
+
+// withLongPrompts makes the first message of each LLM call longer than maxText.
+func withLongPrompts(requests []recorded) []recorded {
+	padding := []byte(`$0\"text\":\"` + strings.Repeat("x", maxText) + `\",`)
+	for i := range requests {
+		requests[i].Body = messageListStart.ReplaceAll(requests[i].Body, padding)
+	}
+	return requests
+}
+
 var userField = regexp.MustCompile(` user=\S+`)
 
 // comparable sorts events. If the recording has no expected number of users, it removes the users,
@@ -213,6 +226,7 @@ func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 			},
 			"backwards":       func(r []recorded) []recorded { slices.Reverse(r); return r },
 			"each span alone": oneSpanPerRequest,
+			"long prompts":    withLongPrompts,
 		} {
 			t.Run(r.name+"/"+mode, func(t *testing.T) {
 				voice := strings.HasPrefix(r.name, "livekit") || strings.HasPrefix(r.name, "pipecat")
