@@ -22,6 +22,8 @@ type Deduplicator struct {
 
 	mu                sync.Mutex
 	current, previous generation
+	forgotten         forgottenCalls
+	instrumented      instrumentedAgents
 	spare             []seenStep
 	segments          segmentMemory
 }
@@ -98,16 +100,11 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 			d.call, d.byAgent = !s.outsideTotals, true
 			b.notifyAncestors(s.parentDigest, d)
 		}
-		for _, m := range []*generation{&r.previous, &r.current} {
-			for _, d := range m.descendants[s.idDigest] {
-				if !d.delivery.failed() {
-					b.notifyAncestors(s.idDigest, d)
-				}
-			}
-		}
+		b.recallDescendants(s)
 	}
 	b.pair(steps)
 	b.pairUsageRecords(steps)
+	r.dropTotalsOfInstrumentedAgents(steps)
 	markSpringSums(steps)
 	r.segments.inherit(steps)
 	for _, s := range steps {
@@ -116,6 +113,20 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 		if s.id != "" && (s.dedupKey != "" || s.leavesProcess() && b.hasKnownAncestor(s)) {
 			r.remember(s, from)
 		}
+	}
+}
+
+// recallDescendants compares a span and its ancestors with the nested spans of earlier requests.
+func (b *batch) recallDescendants(s *Step) {
+	for _, m := range []*generation{&b.previous, &b.current} {
+		for _, d := range m.descendants[s.idDigest] {
+			if !d.delivery.failed() {
+				b.notifyAncestors(s.idDigest, d)
+			}
+		}
+	}
+	if b.forgotten.wereInside(s) {
+		b.notifyAncestors(s.idDigest, descendant{bot: s.bot, dedupKey: chatKey, call: true, delivery: alreadyStored})
 	}
 }
 
@@ -202,6 +213,9 @@ func (b *batch) notifyAncestors(id digest, d descendant) {
 func (b *batch) absorb(s *Step, d *descendant) bool {
 	switch {
 	case s.kind == event.AgentFinished && d.call:
+		if d.dedupKey == chatKey && d.tokens && !s.inChats {
+			b.instrumented.add(s)
+		}
 		if s.called {
 			return true
 		}

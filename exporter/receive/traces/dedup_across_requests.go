@@ -60,9 +60,10 @@ const (
 )
 
 // rotate starts a new generation when the current generation is full, and discards the previous
-// generation.
+// generation, except for what [forgottenCalls] keeps.
 func (r *Deduplicator) rotate() {
 	if r.current.spans == nil || len(r.current.spans)+len(r.current.descendants) >= maxRemembered {
+		r.forgotten.addFrom(&r.previous)
 		r.previous = r.current
 		r.current = generation{
 			descendants: map[digest][]descendant{}, spans: map[digest]*seenStep{}, byKey: map[digest][]*seenStep{}, scopes: map[string]string{},

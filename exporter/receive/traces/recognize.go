@@ -111,9 +111,13 @@ func (s *Step) recognize(span *Span, path Path) {
 	case s.operation == event.OperationEmbeddings, s.operation == event.OperationOther:
 		s.dedupKey = s.operation.String()
 	case s.kind == event.LLMCalled:
-		s.dedupKey = "chat" // conventions disagree on whether a call is a chat or a text completion
+		s.dedupKey = chatKey
 	}
 }
+
+// chatKey is the dedupKey of all LLM calls that generate text, because conventions disagree on whether a call is a chat or a
+// text completion.
+const chatKey = "chat"
 
 // firstChunkEvents lists the span events with which OpenInference and OpenLLMetry mark the start of
 // a streamed response.
