@@ -2,6 +2,7 @@ package receive
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -134,11 +135,17 @@ func (s *server) deleteScore(r *request) error {
 type scoreBatch struct {
 	*translation
 	needTurn, complete []*traces.Span
-	invalid            map[event.Reason]uint64
+	skipped            map[event.Reason]skippedScores
+}
+
+// skippedScores describes the items of a request that cannot be counted for one reason.
+type skippedScores struct {
+	count   uint64
+	example string // the explanation for the first item
 }
 
 func (s *server) newScoreBatch(r *request) *scoreBatch {
-	return &scoreBatch{translation: newTranslation(s, r), invalid: map[event.Reason]uint64{}}
+	return &scoreBatch{translation: newTranslation(s, r), skipped: map[event.Reason]skippedScores{}}
 }
 
 // addEvent adds an event of the ingestion API, and returns the event's ID.
@@ -163,12 +170,14 @@ func (b *scoreBatch) addEvent(text []byte) (id string, err error) {
 	return e.ID, err
 }
 
-// add adds a score and returns its ID. A vote always needs its turn. An evaluation needs its turn only
-// to find its bot, so it is counted immediately if the path names the bot.
+// add adds a score and returns its ID. It returns an error only if Langfuse would reject the score too.
+//
+// A vote always needs its turn. An evaluation needs its turn only to find its bot, so it is counted
+// immediately if the path names the bot.
 func (b *scoreBatch) add(text []byte, at time.Time) (id string, err error) {
 	score, err := traces.DecodeScore(text, at)
 	if invalid, ok := errors.AsType[traces.ScoreError](err); ok {
-		return "", b.skip(invalid)
+		return score.ID, b.skip(invalid)
 	}
 	switch hasBot := b.Path.Bot != ""; {
 	case b.Chats.Conn != nil && (score.IsVote || !hasBot):
@@ -176,21 +185,23 @@ func (b *scoreBatch) add(text []byte, at time.Time) (id string, err error) {
 	case hasBot:
 		b.complete = append(b.complete, score.Span)
 	default:
-		return "", b.skip(traces.ScoreError{Reason: event.MissingField, Text: "the score has no bot; append /BOT/CHANNEL to the base URL"})
-	}
-	if score.Problem != nil {
-		return score.ID, b.skip(*score.Problem)
+		const noBot = "the score has no bot; append /BOT/CHANNEL to the base URL"
+		return score.ID, b.skip(traces.ScoreError{Reason: event.MissingField, Text: noBot, Valid: true})
 	}
 	return score.ID, nil
 }
 
-// skip records an invalid item and returns its error.
+// skip records an item that cannot be counted. It returns the error for the sender, which is nil for a valid score.
 func (b *scoreBatch) skip(why traces.ScoreError) error {
-	b.invalid[why.Reason]++
+	skipped := b.skipped[why.Reason]
+	b.skipped[why.Reason] = skippedScores{count: skipped.count + 1, example: cmp.Or(skipped.example, why.Text)}
+	if why.Valid {
+		return nil
+	}
 	return why
 }
 
-// store stores the valid scores. It then counts and logs the invalid items, because most SDKs do not
+// store stores the usable scores. It then counts and logs the other items, because most SDKs do not
 // show the response.
 func (b *scoreBatch) store() error {
 	if len(b.needTurn) > 0 {
@@ -203,13 +214,13 @@ func (b *scoreBatch) store() error {
 			return err
 		}
 	}
-	for reason, count := range b.invalid {
-		b.rejected.WithLabelValues(reason.String()).Add(float64(count))
-		b.publisher.Reject(event.Reject{Reason: reason}, count)
+	for reason, skipped := range b.skipped {
+		b.rejected.WithLabelValues(reason.String()).Add(float64(skipped.count))
+		b.publisher.Reject(event.Reject{Reason: reason}, skipped.count)
 		if reason == event.UnknownType {
 			b.rejectionLog.warn(b.Log, "rejected traces in Langfuse's legacy format", "remedy", useOTLP)
 		} else {
-			b.rejectionLog.warn(b.Log, "rejected invalid Langfuse scores", "reason", reason.String())
+			b.rejectionLog.warn(b.Log, "rejected invalid Langfuse scores", "reason", reason.String(), "err", skipped.example)
 		}
 	}
 	return nil

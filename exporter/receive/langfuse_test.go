@@ -31,7 +31,7 @@ func TestTokenIsAcceptedAsBasicPassword(t *testing.T) {
 }
 
 func TestLangfuseAPIResponses(t *testing.T) {
-	const valid, invalid = `{"id": "s", "traceId": "t", "name": "thumbs", "value": 1}`, `{"traceId": "t", "name": "accuracy", "value": 7}`
+	const valid, invalid = `{"id": "s", "traceId": "t", "name": "thumbs", "value": 1}`, `{"traceId": "t", "name": "accuracy"}`
 	r := newReceiver(t, Config{})
 	for _, prefix := range []string{"", "/shop/kiosk"} {
 		for _, c := range []struct {
@@ -43,11 +43,11 @@ func TestLangfuseAPIResponses(t *testing.T) {
 			{"GET projects", "", 200, `{"data":[{"id":`},
 			{"POST otel/v1/traces", "{}", 200, "{}"},
 			{"POST scores", valid, 200, `{"id":"s"}`},
-			{"POST scores", invalid, 400, `{"message":"the scale of \"accuracy\" is unknown`},
+			{"POST scores", invalid, 400, `{"message":"the score \"accuracy\" has no value"}`},
 			{"POST scores", "", 400, "not a JSON object"},
 			{"POST scores", "[" + valid + "]", 202, `{"message":"Accepted"}`},
 			{"POST scores", "[]", 202, `{"message":"Accepted"}`},
-			{"POST scores", "[" + valid + "," + invalid + "]", 207, `metadata"}],"rejected":1}`},
+			{"POST scores", "[" + valid + "," + invalid + "]", 207, `has no value"}],"rejected":1}`},
 			{"POST scores", "[" + valid, 400, "expected a JSON array"},
 			{"POST scores", "[" + strings.Repeat("0,", maxScoresPerRequest) + "0]", 413, "too many scores"},
 			{"DELETE scores/s", "", 202, `{"message":"Accepted"}`},
@@ -65,8 +65,31 @@ func TestLangfuseAPIResponses(t *testing.T) {
 			require.Contains(t, resp.Body.String(), c.response, "%s %s", prefix, c.request)
 		}
 	}
-	for reason, want := range map[string]float64{"invalid_value": 4, "unknown_type": 2, "not_found": 2} {
+	for reason, want := range map[string]float64{"missing_field": 4, "unknown_type": 2, "not_found": 2} {
 		require.InDelta(t, want, r.metric("bot_exporter_receive_refused_total", `reason="`+reason+`"`), 0, reason)
+	}
+}
+
+// Langfuse's Python SDK sends a whole batch three times if the response lists an error.
+func TestValidScoresThatCannotBeCountedAreNoErrors(t *testing.T) {
+	for reason, scores := range map[string][]string{
+		"invalid_value": {
+			`{"id": "s", "traceId": "t", "name": "answer_length", "value": 120}`,
+			`{"id": "s", "traceId": "t", "name": "tone", "value": 9, "metadata": {"gen_ai.evaluation.score.max": 5}}`,
+			`{"id": "s", "traceId": "t", "name": "note", "value": "Ann", "dataType": "TEXT"}`,
+			`{"id": "s", "traceId": "t", "name": "feedback", "value": "gave up"}`,
+		},
+		"missing_field": {`{"id": "s", "datasetRunId": "d", "name": "accuracy", "value": 1}`},
+	} {
+		r := newReceiver(t, Config{})
+		for _, score := range scores {
+			batch := r.post("/shop/web/api/public/ingestion", `{"batch": [{"id": "e", "type": "score-create", "body": `+score+`}]}`)
+			require.JSONEq(t, `{"errors":[],"successes":[{"id":"e","status":201}]}`, batch.Body.String(), score)
+			single := r.post("/shop/web/api/public/scores", score)
+			require.Equal(t, http.StatusOK, single.Code, score)
+			require.JSONEq(t, `{"id":"s"}`, single.Body.String(), score)
+		}
+		require.InDelta(t, 2*len(scores), r.metric("bot_exporter_receive_refused_total", `reason="`+reason+`"`), 0, reason)
 	}
 }
 

@@ -77,7 +77,7 @@ type Names struct {
 	Instrumentations []string `json:"instrumentations,omitempty"` // instrumentations whose spans were ignored
 	ModelsNoTokens   []string `json:"models_no_tokens,omitempty"` // models that had successful calls without tokens
 	UnlistedTools    []string `json:"unlisted_tools,omitempty"`   // tools whose names suggest a handover
-	UnknownScale     []string `json:"unknown_scale,omitempty"`    // evaluators and feedback names whose scores are dropped
+	UnknownScale     []string `json:"unknown_scale,omitempty"`    // evaluators and feedback names whose scale is guessed
 }
 
 func (n *Names) lists() []*[]string {

@@ -53,7 +53,7 @@ var (
 			"set gen_ai.usage.input_tokens and gen_ai.usage.output_tokens on their spans",
 	}
 	unknownScale = Warning{
-		Problem: "service sends scores on an unknown scale, so they are not recorded",
+		Problem: "service sends scores on an unknown scale, so the receiver has to guess the scale",
 		Remedy: "send gen_ai.evaluation.score.min and gen_ai.evaluation.score.max with each score. For OpenInference, append .min and " +
 			".max to the name of the score's attribute. For Logfire, pass them in extra, and for Langfuse, in the score's metadata",
 	}

@@ -155,7 +155,7 @@ func (s *service) observeStep(step *traces.Step, arrival time.Time) {
 	}
 }
 
-// observeKnownScales clears the names whose scores are recorded again. The first recorded score also counts as a pass, which clears
+// observeKnownScales clears the names whose scale is no longer guessed. The first such score also counts as a pass, which clears
 // a warning from before a restart.
 func (s *service) observeKnownScales(step *traces.Step, arrival time.Time) {
 	names := &s.Names.UnknownScale
@@ -167,7 +167,7 @@ func (s *service) observeKnownScales(step *traces.Step, arrival time.Time) {
 	}
 }
 
-// observeUnknownScales records the names whose scores are dropped.
+// observeUnknownScales records the names whose scale is guessed.
 func (s *service) observeUnknownScales(step *traces.Step, arrival time.Time) {
 	for name, known := range step.Scores() {
 		if !known {

@@ -168,7 +168,7 @@ func (t *Tracker) observeSteps(steps []*traces.Step, services *serviceCache, arr
 		if s == nil {
 			continue
 		}
-		s.observeUnknownScales(step, arrival) // after all recorded scores, so that their order does not matter
+		s.observeUnknownScales(step, arrival) // after all known scales, so that their order does not matter
 		switch {
 		case step.IsAgent() && !step.IsCall() && step.Succeeded():
 			s.lastTrace = t.hash(step.Trace())

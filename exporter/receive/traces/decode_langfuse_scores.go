@@ -40,9 +40,9 @@ const (
 
 // voteName matches the names of the scores that users give, in lower case and without separators. It
 // leaves out names such as "helpfulness" and "user_satisfaction", which are also common for scores
-// from an LLM judge. The group captures the names that imply a scale instead of thumbs.
+// from an LLM judge.
 var voteName = regexp.MustCompile(
-	`^(?:enduser|user|customer)?(?:explicit)?(?:feedback|thumbs?(?:up|updown)?|vote|(csat|rating|stars|starrating))(?:score|rating)?$`)
+	`^(?:enduser|user|customer)?(?:explicit)?(?:feedback|thumbs?(?:up|updown)?|vote|csat|rating|stars|starrating)(?:score|rating)?$`)
 
 // langfuseScore holds the fields of a score that can affect an event. It omits the comment, and only
 // the score's range is read from the metadata, so neither is ever stored.
@@ -51,6 +51,7 @@ type langfuseScore struct {
 	TraceID       string         `json:"traceId"`
 	ObservationID string         `json:"observationId"`
 	SessionID     string         `json:"sessionId"`
+	DatasetRunID  string         `json:"datasetRunId"`
 	Name          string         `json:"name"`
 	Value         any            `json:"value"`
 	DataType      string         `json:"dataType"`
@@ -66,33 +67,35 @@ type Score struct {
 	*Span
 	ID     string // the ID that the sender chose, or else an ID that is derived from the score's contents
 	IsVote bool   // the score is a user's rating, as opposed to an evaluation
-	// Problem is set if the value is outside its range. The caller must reject the score, but still process
-	// its span, which produces no event. The span shows that the scores of its name are on an unknown scale.
-	Problem *ScoreError
 }
 
 // DecodeScore converts a score in the JSON format of Langfuse's API. The time "at" applies if the score
-// has no timestamp. The error is a [ScoreError].
+// has no timestamp. The error is a [ScoreError]. With an error for a valid score, the result has only an ID.
 func DecodeScore(text []byte, at time.Time) (Score, error) {
 	var in langfuseScore
 	if err := json.Unmarshal(text, &in, jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true)); err != nil {
 		if wrong, ok := errors.AsType[*json.SemanticError](err); ok && wrong.JSONPointer != "" {
-			return Score{}, ScoreError{event.InvalidValue, "the score's field " + wrong.JSONPointer.LastToken() + " has the wrong JSON type"}
+			text := "the score's field " + wrong.JSONPointer.LastToken() + " has the wrong JSON type"
+			return Score{}, ScoreError{Reason: event.InvalidValue, Text: text}
 		}
-		return Score{}, ScoreError{event.Malformed, "the score is not a JSON object"}
+		return Score{}, ScoreError{Reason: event.Malformed, Text: "the score is not a JSON object"}
 	}
 	in.Name = TruncateName(in.Name)
+	hasTarget := in.TraceID != "" || event.Normalize(in.SessionID) != ""
+	uncounted := Score{ID: cmp.Or(in.ID, hexHash(in.TraceID+in.Name+in.Timestamp, 16))}
 	switch {
 	case in.Name == "":
-		return Score{}, ScoreError{event.MissingField, "the score has no name"}
-	case in.TraceID == "" && event.Normalize(in.SessionID) == "":
+		return Score{}, ScoreError{Reason: event.MissingField, Text: "the score has no name"}
+	case !hasTarget && in.DatasetRunID != "":
+		return uncounted, in.unusable(event.MissingField, "belongs to a dataset run instead of a trace or a session")
+	case !hasTarget:
 		return Score{}, in.invalid(event.MissingField, "has neither a traceId nor a sessionId")
 	case len(in.SessionID) > maxScoreSessionBytes:
-		return Score{}, in.invalid(event.InvalidValue, fmt.Sprintf("has a sessionId of more than %d bytes", maxScoreSessionBytes))
+		return uncounted, in.unusable(event.InvalidValue, fmt.Sprintf("has a sessionId of more than %d bytes", maxScoreSessionBytes))
 	}
 	e, err := in.evaluation()
 	if err != nil {
-		return Score{}, err
+		return uncounted, err
 	}
 	if sent, err := time.Parse(time.RFC3339Nano, in.Timestamp); err == nil {
 		at = sent
@@ -108,11 +111,7 @@ func DecodeScore(text []byte, at time.Time) (Score, error) {
 	} else {
 		s.addLink(otlpID(in.TraceID, 16) + "/" + otlpID(cmp.Or(in.ObservationID, wholeTrace), 8))
 	}
-	score := Score{Span: s, ID: id, IsVote: e.byUser}
-	if problem := e.problem(); problem != "" {
-		score.Problem = &ScoreError{event.InvalidValue, problem + "; the range belongs in the score's metadata"}
-	}
-	return score, nil
+	return Score{Span: s, ID: id, IsVote: e.byUser}, nil
 }
 
 // ScoreDeletion returns a span that withdraws the vote with the given score ID.
@@ -131,12 +130,23 @@ func newScoreSpan(scope, id, contents string, at time.Time) *Span {
 type ScoreError struct {
 	Reason event.Reason
 	Text   string
+	// Valid is set if Langfuse itself accepts the score. The sender must then get no error, because it would send
+	// the score again, and possibly the other scores of its batch too.
+	Valid bool
 }
 
 func (e ScoreError) Error() string { return e.Text }
 
-func (in *langfuseScore) invalid(reason event.Reason, problem string) error {
-	return ScoreError{reason, fmt.Sprintf("the score %q %s", in.Name, problem)}
+// invalid returns the error for a score that Langfuse rejects too.
+func (in *langfuseScore) invalid(reason event.Reason, problem string) ScoreError {
+	return ScoreError{Reason: reason, Text: fmt.Sprintf("the score %q %s", in.Name, problem)}
+}
+
+// unusable returns the error for a score that Langfuse accepts, but that cannot be counted.
+func (in *langfuseScore) unusable(reason event.Reason, problem string) ScoreError {
+	err := in.invalid(reason, problem)
+	err.Valid = true
+	return err
 }
 
 // evaluation interprets the score's name, value and range.
@@ -144,7 +154,6 @@ func (in *langfuseScore) evaluation() (evaluation, error) {
 	isRating := voteName.MatchString(separators.Replace(strings.ToLower(in.Name)))
 	// Annotations are made by reviewers, whatever their name is.
 	e := evaluation{name: in.Name, byUser: isRating && cmp.Or(in.Source, "API") == "API" && in.QueueID == ""}
-	e.assumesStars = impliesStars(in.Name)
 	e.readRange(in.rangeAttributes(), evaluationPrefix)
 	switch v := in.Value.(type) {
 	case nil:
@@ -157,14 +166,16 @@ func (in *langfuseScore) evaluation() (evaluation, error) {
 		e.setBoolean(v)
 	case string:
 		e.label = event.Normalize(v)
+	default:
+		return e, in.invalid(event.InvalidValue, "has a value that is not a number, a Boolean or a string")
 	}
 	switch {
 	case e.hasValue:
 	case !isCategory(e.label) || cmp.Or(in.DataType, "CATEGORICAL") != "CATEGORICAL":
-		return e, in.invalid(event.InvalidValue, fmt.Sprintf("has a value that is not counted, such as free text; send a number, a "+
+		return e, in.unusable(event.InvalidValue, fmt.Sprintf("has a value that is not counted, such as free text; send a number, a "+
 			"Boolean or a category of up to %d words", maxCategoryWords))
 	case isRating && !e.convertCategory():
-		return e, in.invalid(event.InvalidValue, "is not a known rating; send a number, or a category such as thumbs_up")
+		return e, in.unusable(event.InvalidValue, "is not a known rating; send a number, or a category such as thumbs_up")
 	}
 	return e, nil
 }
@@ -177,12 +188,6 @@ func (in *langfuseScore) rangeAttributes() (attrs attributes) {
 	return attrs
 }
 
-// impliesStars reports whether the name of a Langfuse score stands for a rating from 1 to 5.
-func impliesStars(name string) bool {
-	match := voteName.FindStringSubmatch(separators.Replace(strings.ToLower(name)))
-	return len(match) > 1 && match[1] != ""
-}
-
 func isCategory(label string) bool {
 	return label != "" && len(label) <= maxCategoryBytes && strings.Count(label, " ") < maxCategoryWords
 }
@@ -192,13 +197,10 @@ func isCategory(label string) bool {
 func (e *evaluation) convertCategory() bool {
 	label := e.label
 	e.label = ""
-	switch number, err := strconv.ParseUint(label, 10, 8); {
-	case err == nil:
+	if number, err := strconv.ParseInt(label, 10, 8); err == nil {
 		e.value, e.hasValue = float64(number), true
-	case negativeLabel.MatchString(label):
-		e.setBoolean(false)
-	case positiveLabel.MatchString(label):
-		e.setBoolean(true)
+	} else if thumbs := ratingOfLabel(label); thumbs != event.Unrated {
+		e.setBoolean(thumbs == event.Positive)
 	}
 	return e.hasValue
 }

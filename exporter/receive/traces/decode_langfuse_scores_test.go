@@ -19,9 +19,9 @@ func interpretScore(t *testing.T, fields string) string {
 	}
 	var step Step
 	step.recognize(repack(t, []*Span{score.Span})[0], Path{})
+	new(scoreScales).decide([]*Step{&step})
 	e := step.evaluations[0]
-	if score.Problem != nil {
-		require.NotEmpty(t, e.problem())
+	if e.problem() != "" {
 		return "out of range"
 	}
 	thumbs, points, scale := e.rating()
@@ -39,8 +39,8 @@ func interpretScore(t *testing.T, fields string) string {
 func TestScoreNameDecidesBetweenVoteAndEvaluation(t *testing.T) {
 	for want, names := range map[string][]string{
 		"negative": {"user-feedback", "user_feedback", "User Feedback", "userFeedback", "feedback", "thumbs", "thumbs_up", "user-thumbs",
-			"user-explicit-feedback", "feedback_score", "vote"},
-		"1 of 5":       {"rating", "user_rating", "csat", "customer-rating", "stars"},
+			"user-explicit-feedback", "feedback_score", "vote", "rating", "user_rating", "customer-rating"},
+		"1 of 5":       {"csat", "csat_score", "stars", "star_rating", "user-star-rating"},
 		"evaluation 0": {"helpfulness", "user_satisfaction", "llm_feedback", "feedback_quality", "judge-rating", "thumbs_down", "user"},
 	} {
 		for _, name := range names {
@@ -57,15 +57,18 @@ func TestScoreValuesAreInterpreted(t *testing.T) {
 	for fields, want := range map[string]string{
 		`"name": "feedback", "value": 1.0, "dataType": "BOOLEAN"`:  "positive",
 		`"name": "feedback", "value": 1`:                           "positive",
-		`"name": "feedback", "value": -1`:                          "out of range",
+		`"name": "feedback", "value": -1`:                          "negative",
+		`"name": "feedback", "value": "-1"`:                        "negative",
 		`"name": "feedback", "value": false`:                       "negative",
 		`"name": "feedback", "value": "thumbsUp"`:                  "positive",
 		`"name": "feedback", "value": "not helpful"`:               "negative",
-		`"name": "feedback", "value": 4`:                           "out of range",
+		`"name": "feedback", "value": 4`:                           "4 of 5",
 		`"name": "csat", "value": 1`:                               "1 of 5",
 		`"name": "csat", "value": "2", "dataType": "CATEGORICAL"`:  "2 of 5",
 		`"name": "csat", "value": 9`:                               "out of range",
-		`"name": "rating", "value": 1`:                             "1 of 5",
+		`"name": "rating", "value": 1`:                             "positive",
+		`"name": "rating", "value": 2`:                             "2 of 5",
+		`"name": "csat", "value": 0`:                               "out of range",
 		`"name": "rating", "value": 1, "dataType": "BOOLEAN"`:      "positive",
 		`"name": "rating", "value": "good"`:                        "positive",
 		`"name": "rating", "value": 5, "queueId": "q"`:             "evaluation 1",
@@ -93,13 +96,14 @@ func TestScoreValuesAreInterpreted(t *testing.T) {
 }
 
 func TestScoreCommentsAreNotStored(t *testing.T) {
-	score, err := DecodeScore([]byte(`{"id": "secret", "traceId": "secret", "name": "feedback", "value": "good secret",
+	score, err := DecodeScore([]byte(`{"id": "secret", "traceId": "secret", "name": "feedback", "value": "very good",
 		"comment": "secret", "metadata": {"text": "secret"}}`), time.Unix(1, 0))
 	require.NoError(t, err)
 	require.NotContains(t, string(Pack([]*Span{score.Span})), "secret")
+	require.NotContains(t, string(Pack([]*Span{score.Span})), "good")
 }
 
-// FuzzDecodeScore checks that every accepted score produces one valid event, unless it is out of range.
+// FuzzDecodeScore checks that every accepted score produces one valid event, or is rejected once for its value.
 func FuzzDecodeScore(f *testing.F) {
 	f.Add([]byte(`{"id": "s", "traceId": "d53f67364f873e786c175204b179509f", "name": "user-feedback", "value": 1.0, "dataType": "BOOLEAN"}`))
 	f.Add([]byte(`{"sessionId": "c", "name": "csat", "value": 3.5, "timestamp": "9999-01-01T00:00:00Z", "environment": "test"}`))
@@ -115,11 +119,9 @@ func FuzzDecodeScore(f *testing.F) {
 		s.turn("shop", 1, 1)
 		s.send(score.Span)
 		s.pass(time.Hour)
-		if score.Problem != nil {
-			require.Empty(t, s.events)
-			return
-		}
 		require.Len(t, s.events, 1)
-		require.NotContains(t, s.events[0], "rejected")
+		if s.events[0] != "rejected for data.score" {
+			require.NotContains(t, s.events[0], "rejected")
+		}
 	})
 }

@@ -3,6 +3,7 @@ package traces
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 )
@@ -17,9 +18,12 @@ type evaluation struct {
 	hasValue         bool
 	minimum, maximum float64 // valid only if hasRange is true
 	hasRange         bool    // the sender has declared the range
-	assumesStars     bool    // without a declared range, the name implies 1 to 5 instead of 0 to 1
-	unknownScale     bool    // the score must not be recorded; see scoreScales
 	withdrawn        bool    // the user has taken the feedback back
+	namedAsStars     bool    // the name stands for a rating from 1 to 5, whatever its scores are
+
+	// These fields are set by scoreScales.decide.
+	scale   scale // the scale that the name's scores support
+	guessed bool  // the sender should be asked to declare the range
 }
 
 const (
@@ -106,6 +110,22 @@ func evaluations(attrs attributes) (found []evaluation) {
 	return found
 }
 
+// starName matches the names of ratings that are always on the scale from 1 to 5, in lower case and without separators.
+var starName = regexp.MustCompile(`^(?:enduser|user|customer)?(?:explicit)?(?:csat|stars|starrating)(?:score|rating)?$`)
+
+// interpretScoreNames marks the ratings whose name implies their scale.
+func (s *Step) interpretScoreNames() {
+	for i := range s.evaluations {
+		e := &s.evaluations[i]
+		if s.isScore() { // the decoder has already judged whether the name is that of a user's rating
+			e.byUser = s.attrs.text(evaluationAnnotator) == humanAnnotator
+		}
+		if e.byUser || s.isScore() {
+			e.namedAsStars = starName.MatchString(separators.Replace(strings.ToLower(e.name)))
+		}
+	}
+}
+
 // withoutFailures removes the evaluations that have no result, if their evaluator has failed. The GenAI
 // conventions allow such evaluations, so they are not rejected.
 func withoutFailures(list []evaluation, failed bool) []evaluation {
@@ -127,36 +147,47 @@ func (e *evaluation) setBoolean(value bool) {
 	}
 }
 
-// assumedRange returns the range that applies if the sender declares none.
-func (e *evaluation) assumedRange() (least, most float64) {
-	if e.assumesStars {
-		return 1, 5
+// defaultScale returns the scale that a score without a declared range is expected to have.
+func (e *evaluation) defaultScale() scale {
+	if e.namedAsStars {
+		return starScale
 	}
-	return 0, 1
+	return unitScale
 }
 
-// contradictsAssumedRange reports whether the evaluation shows that its name does not use the assumed range.
-func (e *evaluation) contradictsAssumedRange() bool {
-	least, most := e.assumedRange()
-	return e.hasValue && (e.value < least || e.value > most || e.hasRange && e.maximum > most)
-}
-
-// scoreRange returns the declared range, or else the assumed range.
-func (e *evaluation) scoreRange() (least, most float64) {
-	if e.hasRange {
-		return e.minimum, e.maximum
-	}
-	return e.assumedRange()
-}
-
-// inRange reports whether the score lies in the declared or assumed range.
-func (e *evaluation) inRange() bool {
-	least, most := e.scoreRange()
+// fitsDefaultScale reports whether the score lies in the range of its default scale.
+func (e *evaluation) fitsDefaultScale() bool {
+	least, most := e.defaultScale().bounds()
 	return least <= e.value && e.value <= most
 }
 
-// hasScore reports whether the evaluation has a score that lies on a known scale.
-func (e *evaluation) hasScore() bool { return e.hasValue && !e.unknownScale && e.inRange() }
+// assumedScale returns the scale that applies if the sender declares no range.
+func (e *evaluation) assumedScale() scale {
+	if e.namedAsStars {
+		return starScale
+	}
+	return e.scale
+}
+
+// isThumbsDown reports whether the score is a user's rating of -1, which many applications send instead of 0.
+func (e *evaluation) isThumbsDown() bool { return e.byUser && e.value == -1 }
+
+// scoreRange returns the declared range, or else the assumed range.
+func (e *evaluation) scoreRange() (least, most float64) {
+	switch {
+	case e.hasRange:
+		return e.minimum, e.maximum
+	case e.isThumbsDown() && e.assumedScale() == unitScale:
+		return -1, 0
+	}
+	return e.assumedScale().bounds()
+}
+
+// hasScore reports whether the evaluation has a score that lies in its declared or assumed range.
+func (e *evaluation) hasScore() bool {
+	least, most := e.scoreRange()
+	return e.hasValue && least <= e.value && e.value <= most
+}
 
 // score returns the score on a scale from 0 to 1, or nil if there is no usable score.
 func (e *evaluation) score() *float64 {
@@ -173,7 +204,10 @@ func (e *evaluation) problem() string {
 	case e.hasRange:
 		return fmt.Sprintf("the score %v of %q is outside its declared range of %v to %v", e.value, e.name, e.minimum, e.maximum)
 	}
-	least, most := e.assumedRange()
-	return fmt.Sprintf("the scale of %q is unknown, because it has sent a score outside %v to %v; send %s and %s with each score",
-		e.name, least, most, scoreMin, scoreMax)
+	remedy := fmt.Sprintf("send %s and %s with each score", scoreMin, scoreMax)
+	if e.assumedScale() == unknownScale {
+		return fmt.Sprintf("the scale of %q is unknown, because its scores fit neither 0 to 1 nor 1 to 5; %s", e.name, remedy)
+	}
+	least, most := e.scoreRange()
+	return fmt.Sprintf("the score %v of %q is outside its assumed scale of %v to %v; %s", e.value, e.name, least, most, remedy)
 }

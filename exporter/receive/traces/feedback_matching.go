@@ -14,6 +14,7 @@ type vote struct {
 	arrivedAt   int64
 	turn        *turn  // the rated turn, or nil if it is unknown
 	scoreNumber uint64 // position of a score in the order of arrival
+	needsScale  bool   // the score's scale is not decided yet, because its bot was unknown when it arrived
 }
 
 // pendingVotes holds user feedback whose rated turn is not known yet.

@@ -48,6 +48,11 @@ func TestLabelsWithoutScoreBecomeThumbs(t *testing.T) {
 	for label, want := range map[string]event.Rating{
 		"thumbs_up": event.Positive, "thumbsUp": event.Positive, "👍": event.Positive, "helpful": event.Positive, "Yes": event.Positive,
 		"thumbs-down": event.Negative, "👎": event.Negative, "not helpful": event.Negative, "disliked": event.Negative, "failed": event.Negative, "no": event.Negative,
+		"THUMBS_UP": event.Positive, "thumbsup": event.Positive, "Up": event.Positive, "upvote": event.Positive, "👍🏽": event.Positive,
+		"passed": event.Positive, "liked": event.Positive, "Very good!": event.Positive, "yes, thanks": event.Positive, "True": event.Positive,
+		"gave up": event.Unrated, "follow-up": event.Unrated, "setup": event.Unrated, "goodbye": event.Unrated, "password": event.Unrated,
+		"likely wrong": event.Unrated, "didn't like": event.Unrated, "wasn’t helpful": event.Unrated, "hardly helpful": event.Unrated,
+		"yes but slow": event.Unrated, "good?": event.Unrated, "0 likes": event.Unrated, "very": event.Unrated, "nicht good": event.Unrated,
 		"upset": event.Unrated, "notes": event.Unrated, "unlikely": event.Unrated,
 	} {
 		thumbs, score, _ := (&evaluation{label: label}).rating()

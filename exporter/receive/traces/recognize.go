@@ -62,7 +62,6 @@ func (s *Step) recognize(span *Span, path Path) {
 		s.evaluations = logfireVote(span.attrs)
 	}
 	if s.evaluationOnly = len(s.evaluations) > 0; s.evaluationOnly {
-		s.evaluations[0].assumesStars = span.scope == scoreScope && impliesStars(s.evaluations[0].name)
 		s.evaluations = withoutFailures(s.evaluations, span.attrs.get(errorTypeAttribute) != nil || span.status == trace.Status_STATUS_CODE_ERROR)
 	}
 	for _, e := range span.events {
@@ -71,6 +70,7 @@ func (s *Step) recognize(span *Span, path Path) {
 			s.attrs.add(genAI.names[firstChunk][0], float64(e.at-span.start)/1e9)
 		}
 	}
+	s.interpretScoreNames()
 	if span.name == evaluationEvent && span.start == 0 { // the span was converted from a log record, which holds only an evaluation
 		if !s.evaluationOnly && s.evaluations == nil {
 			s.evaluations = []evaluation{{}} // validation then tells the sender which fields are missing

@@ -37,17 +37,29 @@ func (s *Span) isScore() bool {
 	return s.start == 0 && s.name == evaluationEvent && (s.scope == scoreScope || s.scope == scoreDeletionScope)
 }
 
-// addScore queues a score or the deletion of a score, and learns the score's scale if its bot is known.
-func (c *TurnAssembler) addScore(s *Step) {
-	c.votes.scores.add(s, c.now)
-	if !s.evaluations[0].contradictsAssumedRange() {
-		return
+// addScore queues a score or the deletion of a score. It reports whether the score's bot is already
+// known, without which its scale cannot be decided.
+func (c *TurnAssembler) addScore(s *Step) (hasBot bool) {
+	if s.bot == UnknownService {
+		s.bot = "" // if the score finds no turn either, it is rejected instead of creating a bot
 	}
-	bot := s.bot
 	if t := c.scoredTurn(s); t != nil {
-		bot = t.origin.Value().bot
+		s.bot = t.origin.Value().bot
 	}
-	c.scales.add(scoreName{keyOf(bot), keyOf(s.evaluations[0].name)})
+	hasBot = s.bot != ""
+	c.votes.scores.add(vote{step: s, arrivedAt: c.now, needsScale: !hasBot})
+	return hasBot
+}
+
+// decideLateScales decides the scales of the completed scores whose bot was unknown when they arrived.
+func (c *TurnAssembler) decideLateScales(votes []vote) {
+	var late []*Step
+	for _, v := range votes {
+		if v.needsScale {
+			late = append(late, v.step)
+		}
+	}
+	c.scales.decide(late)
 }
 
 // scores returns the completed Langfuse scores that have a bot.
@@ -61,13 +73,10 @@ func (w *Completed) scores() (steps []*Step) {
 }
 
 // add queues a score or the deletion of a score.
-func (p *scoreState) add(s *Step, now int64) {
-	if s.bot == UnknownService {
-		s.bot = "" // if the score finds no turn either, it is rejected instead of creating a bot
-	}
-	s.evaluations[0].byUser = s.attrs.text(evaluationAnnotator) == humanAnnotator // the decoder has already judged the name
+func (p *scoreState) add(v vote) {
+	s := v.step
 	p.count++
-	v := vote{step: s, arrivedAt: now, scoreNumber: p.count}
+	v.scoreNumber = p.count
 	if s.scope == scoreScope && len(s.links) == 0 {
 		p.delayed = append(p.delayed, v)
 	} else {

@@ -2,94 +2,238 @@ package traces
 
 import (
 	"iter"
+	"math"
 	"sync"
 )
 
-// maxUnknownScales limits the number of names in a [scoreScales]. Above the limit, the oldest name is
-// forgotten until it sends another score outside its assumed range.
-const maxUnknownScales = 10_000
+// This file chooses the scale of scores that declare no range. A single score cannot show its scale,
+// because 1 is the best score from 0 to 1 but the worst from 1 to 5. Each name therefore has the scale
+// that its scores have supported so far.
 
-// scoreScales remembers the evaluators and feedback names whose scores do not fit the assumed range.
-// A single score cannot show its scale: 1 is the best score from 0 to 1, but the worst from 1 to 5.
-// The zero value is ready to use, and it is safe for concurrent use.
+// scale is a range that scores without a declared range can lie in.
+type scale uint8
+
+const (
+	unitScale    scale = iota // 0 to 1, which for a user's rating means thumbs
+	starScale                 // 1 to 5
+	unknownScale              // neither of them, so no score can be recorded
+)
+
+// bounds returns the lowest and the highest score. No score lies between those of unknownScale.
+func (s scale) bounds() (least, most float64) {
+	switch s {
+	case unitScale:
+		return 0, 1
+	case starScale:
+		return 1, 5
+	default:
+		return 1, 0
+	}
+}
+
+// These weights say how strongly a score supports a scale. A scale gives way if the scores that
+// contradict it outweigh its support. So a whole number from 2 to 5 overrules a single 0 or nine
+// scores of 1, but neither a fraction nor a 0 together with a 1.
+const (
+	weightOfOne      = 1  // fits both scales
+	weightOfOutlier  = 5  // fits neither scale
+	weightOfTen      = 8  // an outlier that fits the common scale from 1 to 10
+	weightOfZero     = 9  // also of -1; senders on any scale use these for "no score"
+	weightOfStars    = 10 // a whole number from 2 to 5
+	weightOfFraction = 11 // between 0 and 1
+
+	// maxSupport lets the third contradicting score in a row change any scale.
+	maxSupport = 25
+	// toleratedOutliers keeps one or two outliers from silencing a name that has no support yet.
+	toleratedOutliers = 12
+)
+
+// warnedScores is for how many scores a name stays in the warning after a score that needed a guess.
+const warnedScores = 100
+
+// scaleHistory summarizes the scores of one name. The zero value belongs to a name without scores.
+type scaleHistory struct {
+	scale   scale
+	support int
+
+	rival        scale // the scale that the latest contradicting scores support
+	rivalSupport int
+	outliers     int // support for unknownScale; kept apart, because a wider scale also has scores that fit
+	lastStray    key // the span of the latest contradicting score, so that its retries add no support
+
+	warnFor int // number of further scores that are reported as guessed
+}
+
+// evidence returns the scale that a score supports, and how strongly. The weight is 0 if it supports none.
+func (h *scaleHistory) evidence(e *evaluation) (supported scale, weight int) {
+	v := e.value
+	switch {
+	case e.hasRange && e.minimum == 1 && e.maximum == 5:
+		return starScale, weightOfStars
+	case e.hasRange && e.maximum > 1:
+		return unknownScale, weightOfTen
+	case e.hasRange, v == 1 && h.scale == starScale:
+		return h.scale, 0
+	case v == 1:
+		return unitScale, weightOfOne
+	case v == 0, e.isThumbsDown():
+		return unitScale, weightOfZero
+	case 0 < v && v < 1:
+		return unitScale, weightOfFraction
+	case 2 <= v && v <= 5 && v == math.Trunc(v):
+		return starScale, weightOfStars
+	case 1 < v && v < 5 && h.scale == starScale: // an average of several ratings
+		return starScale, weightOfOne
+	case 5 < v && v <= 10:
+		return unknownScale, weightOfTen
+	}
+	return unknownScale, weightOfOutlier
+}
+
+// learn takes a score of the given span into account.
+func (h *scaleHistory) learn(e *evaluation, span key) {
+	supported, weight := h.evidence(e)
+	if supported != unknownScale {
+		h.outliers = max(h.outliers-1, 0)
+	}
+	switch {
+	case supported == h.scale:
+		h.confirm(weight)
+	case span == h.lastStray:
+	case supported == unknownScale:
+		h.lastStray = span
+		h.addOutlier(weight)
+	default:
+		h.lastStray = span
+		h.contradict(supported, weight)
+	}
+}
+
+func (h *scaleHistory) confirm(weight int) {
+	h.support = min(h.support+weight, maxSupport)
+	if weight > weightOfOne {
+		h.rivalSupport = 0
+	}
+}
+
+func (h *scaleHistory) contradict(rival scale, weight int) {
+	if rival != h.rival {
+		h.rival = rival
+		h.rivalSupport = 0
+	}
+	h.rivalSupport += weight
+	if h.rivalSupport > h.support {
+		h.changeTo(rival, h.rivalSupport)
+	}
+}
+
+func (h *scaleHistory) addOutlier(weight int) {
+	h.outliers += weight
+	if h.outliers > max(h.support, toleratedOutliers) {
+		h.changeTo(unknownScale, h.outliers)
+		h.outliers = 0
+	}
+}
+
+func (h *scaleHistory) changeTo(s scale, support int) {
+	h.scale = s
+	h.support = min(support, maxSupport)
+	h.rivalSupport = 0
+}
+
+// updateWarning keeps a name in the warning until it declares its range, or has long sent only ordinary scores.
+func (h *scaleHistory) updateWarning(e *evaluation) {
+	switch {
+	case e.hasRange:
+		h.warnFor = 0
+	case e.fitsDefaultScale():
+		h.warnFor = max(h.warnFor-1, 0)
+	default:
+		h.warnFor = warnedScores
+	}
+}
+
+// maxScoreNames limits the number of names in a [scoreScales]. Above the limit, the oldest name is forgotten.
+const maxScoreNames = 10_000
+
+// scoreScales holds the history of each evaluator and feedback name. The zero value is ready to use,
+// and it is safe for concurrent use.
 type scoreScales struct {
-	mu      sync.Mutex
-	unknown map[scoreName]bool
-	order   []scoreName // oldest first
+	mu        sync.Mutex
+	histories map[scoreName]*scaleHistory
+	order     []scoreName // oldest first
 }
 
 // scoreName identifies an evaluator or feedback name of one bot.
-type scoreName struct{ bot, name key }
+type scoreName struct {
+	bot, name key
+	byUser    bool
+}
 
-// learn records the names whose scores in a step contradict the assumed range. Call it for all steps
-// of a request before calling apply, so that the order of the scores does not matter.
-func (k *scoreScales) learn(s *Step) {
-	for i := range s.evaluations {
-		if e := &s.evaluations[i]; e.contradictsAssumedRange() {
-			k.add(scoreName{keyOf(s.bot), keyOf(e.name)})
+// stepScore is an evaluation with a value, together with its step.
+type stepScore struct {
+	*evaluation
+	step *Step
+}
+
+// scoresOf returns the scores in the steps.
+func scoresOf(steps []*Step) (scores []stepScore) {
+	for _, s := range steps {
+		for i := range s.evaluations {
+			if s.evaluations[i].hasValue {
+				scores = append(scores, stepScore{&s.evaluations[i], s})
+			}
+		}
+	}
+	return scores
+}
+
+// decide sets the scale of the scores in one request. It first learns from all of them, so that a 4
+// also corrects the reading of a 1 that precedes it.
+func (k *scoreScales) decide(steps []*Step) {
+	scores := scoresOf(steps)
+	if len(scores) == 0 {
+		return
+	}
+	k.mu.Lock()
+	defer k.mu.Unlock()
+	histories := make([]*scaleHistory, len(scores))
+	for i, s := range scores {
+		h := k.historyOf(scoreName{keyOf(s.step.bot), keyOf(s.name), s.byUser})
+		h.learn(s.evaluation, keyOf(s.step.id))
+		h.updateWarning(s.evaluation)
+		histories[i] = h
+	}
+	for i, s := range scores {
+		s.scale = histories[i].scale
+		if !s.hasRange {
+			s.guessed = histories[i].warnFor > 0 || s.assumedScale() != s.defaultScale()
 		}
 	}
 }
 
-func (k *scoreScales) add(name scoreName) {
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	if k.unknown[name] {
-		return
+func (k *scoreScales) historyOf(name scoreName) *scaleHistory {
+	if h := k.histories[name]; h != nil {
+		return h
 	}
-	if k.unknown == nil {
-		k.unknown = map[scoreName]bool{}
+	if k.histories == nil {
+		k.histories = map[scoreName]*scaleHistory{}
 	}
-	k.unknown[name], k.order = true, append(k.order, name)
-	if len(k.order) > maxUnknownScales {
-		delete(k.unknown, k.order[0])
+	h := &scaleHistory{}
+	k.histories[name] = h
+	k.order = append(k.order, name)
+	if len(k.order) > maxScoreNames {
+		delete(k.histories, k.order[0])
 		k.order = k.order[1:]
 	}
+	return h
 }
 
-// apply marks the scores of a step that declare no range and whose name has an unknown scale.
-func (k *scoreScales) apply(s *Step) {
-	for i := range s.evaluations {
-		k.applyTo(s.bot, &s.evaluations[i])
-	}
-}
-
-func (k *scoreScales) applyTo(bot string, e *evaluation) {
-	if !e.hasValue || e.hasRange {
-		return
-	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
-	e.unknownScale = e.contradictsAssumedRange() || k.unknown[scoreName{keyOf(bot), keyOf(e.name)}]
-}
-
-// decide learns from all steps, and then applies the result to them.
-func (k *scoreScales) decide(steps []*Step) {
-	for _, s := range steps {
-		k.learn(s)
-	}
-	for _, s := range steps {
-		k.apply(s)
-	}
-}
-
-// applyScales marks the completed scores whose scale is unknown. The assembler has already learned from
-// each span on arrival, because the spans of one request can be completed at different times.
-func (c *TurnAssembler) applyScales(w *Completed) {
-	c.scales.decide(w.scores()) // a Langfuse score may have found its bot only now
-	for _, s := range w.steps {
-		c.scales.apply(s)
-	}
-	for _, v := range w.votes {
-		c.scales.applyTo(v.step.bot, &v.step.evaluations[v.index])
-	}
-}
-
-// Scores yields the name of each score in the step, and whether the score's scale is known.
+// Scores yields the name of each score in the step, and whether the score's scale is known rather than guessed.
 func (s *Step) Scores() iter.Seq2[string, bool] {
 	return func(yield func(string, bool) bool) {
-		for i := range s.evaluations {
-			if e := &s.evaluations[i]; e.hasValue && !yield(e.name, !e.unknownScale) {
+		for _, e := range s.evaluations {
+			if e.hasValue && !yield(e.name, !e.guessed) {
 				return
 			}
 		}

@@ -72,35 +72,121 @@ func judged(name string, value any, more attrMap) attrMap {
 	return attrs
 }
 
-func TestScoresOnAnUnknownScaleAreDroppedInAnyOrder(t *testing.T) {
+func TestScaleAppliesToTheWholeRequestInAnyOrder(t *testing.T) {
 	for _, order := range [][]int{{1, 2, 3, 4, 5}, {5, 4, 3, 2, 1}, {4, 2, 1, 5, 3}} {
 		onBothPaths(t, func(j *judgments) {
 			var list []attrMap
 			for _, value := range order {
-				list = append(list, judged("relevance", value, attrMap{scoreLabel: "seen"}))
+				list = append(list, judged("relevance", value, nil))
 			}
-			require.Equal(j, slices.Repeat([]string{"label=seen"}, 5), j.send("shop", "app", list...))
+			require.Equal(j, []string{"score=0", "score=0.25", "score=0.5", "score=0.75", "score=1"}, j.send("shop", "app", list...))
 		})
 	}
 }
 
+// sendEach sends each of the values, which are separated by spaces, in its own request. It returns
+// the results in the same form, with "x" for a rejection.
+func (j *judgments) sendEach(name, values string, more attrMap) string {
+	short := strings.NewReplacer("chat=c ", "", "invalid_value", "x", "rating=positive", "up", "rating=negative", "down",
+		"scale=5 score=", "*", "score=", "")
+	var results []string
+	for value := range strings.FieldsSeq(values) {
+		results = append(results, short.Replace(strings.Join(j.send("shop", "app", judged(name, value, more)), "+")))
+	}
+	return strings.Join(results, " ")
+}
+
+func TestEvaluatorsScaleFollowsItsScores(t *testing.T) {
+	for name, c := range map[string]struct{ values, want string }{
+		"rounding error":       {"0.9 0.8 1.0000001 0.7 1", "0.9 0.8 x 0.7 1"},
+		"stray whole number":   {"0.9 3 0.7 1", "0.9 x 0.7 1"},
+		"stray first number":   {"3 0.9 1", "0.5 0.9 1"},
+		"outliers come first":  {"120 -1 1 0.5", "x x 1 0.5"},
+		"1 to 5":               {"4 1 2.5 0 7 1", "0.75 0 0.375 x x 0"},
+		"another scale":        {"8 9 7 10 6 1 3 9 4", "x x x x x x x x x"},
+		"1 to 10":              {"8 2 1 10 5 9 1", "x 0.25 0 x x x x"},
+		"several strays":       {"5 4 3 6 10 100 1", "1 0.75 0.5 x x x 0"},
+		"the sender is fixed":  {"80 90 70 95 60 0.8 0.9 0.7 1", "x x x x x x x 0.7 1"},
+		"the sender changes":   {"0.1 0.2 0.3 4 5 3 1", "0.1 0.2 0.3 x x 0.5 0"},
+		"strays are scattered": {"0.1 0.2 4 0.3 5 0.4 3 1", "0.1 0.2 x 0.3 x 0.4 x 1"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			onBothPaths(t, func(j *judgments) { require.Equal(j, c.want, j.sendEach("tone", c.values, nil)) })
+		})
+	}
+}
+
+func TestRatingsScaleFollowsItsValues(t *testing.T) {
+	for _, c := range []struct{ name, values, want string }{
+		{"user_feedback", "1 -1 1 1 -1 0", "up down up up down down"},
+		{"user_feedback", "5 4 1 3", "*5 *4 *1 *3"},
+		{"user_feedback", "1 1 4 1", "up up *4 *1"},
+		{"user_feedback", "0 5 1", "down *5 *1"},
+		{"user_feedback", "1 0 4 1 0", "up down x up down"},
+		{"user_feedback", "1 -1 100 -2 1", "up down x x up"},
+		{"user_feedback", "1 1 1 1 1 1 1 1 1 1 3 1", "up up up up up up up up up up x up"},
+		{"user_feedback", "4 0 1", "*4 x *1"},
+		{"user_feedback", "5 4 -1 0 7 1", "*5 *4 x x x *1"},
+		{"user_feedback", "4 0 1 0 1", "*4 x *1 down up"},
+		{"rating", "1 2 1", "up *2 *1"},
+		{"csat", "1 0 0 0 9 1", "*1 x x x x *1"},
+		{"star_rating", "1 5", "*1 *5"},
+	} {
+		t.Run(c.name+" "+c.values, func(t *testing.T) {
+			j := &judgments{T: t, chats: NewTurnAssembler()}
+			j.send("shop", "app", answer("c", "r"))
+			require.Equal(t, c.want, j.sendEach(c.name, c.values, attrMap{"about": "c/1", evaluationAnnotator: humanAnnotator}))
+		})
+	}
+}
+
+func TestRetriesOfAStrayScoreDoNotChangeTheScale(t *testing.T) {
+	onBothPaths(t, func(j *judgments) {
+		j.sendEach("tone", "0.5", nil)
+		for range 5 {
+			j.sendEach("tone", "4", nil)
+			j.ids--
+		}
+		j.ids++
+		require.Equal(j, "1", j.sendEach("tone", "1", nil))
+	})
+}
+
 func TestScaleIsDecidedForEachBotAndName(t *testing.T) {
 	onBothPaths(t, func(j *judgments) {
-		require.Equal(j, []string{"score=1"}, j.send("shop", "app", judged("tone", 1, nil)))
-		require.Equal(j, []string{"invalid_value"}, j.send("shop", "app", judged("tone", -1, nil)))
-		require.Equal(j, []string{"invalid_value"}, j.send("shop", "app", judged("tone", 1, nil)))
+		require.Equal(j, "0.75 0", j.sendEach("tone", "4 1", nil))
 		require.Equal(j, []string{"score=1"}, j.send("bank", "app", judged("tone", 1, nil)))
-		require.Equal(j, []string{"score=1"}, j.send("shop", "app", judged("truth", 1, nil)))
-		require.Equal(j, []string{"score=0"}, j.send("shop", "app", judged("tone", 1, attrMap{scoreMin: 1, scoreMax: 5})))
-		require.Equal(j, []string{"invalid_value", "score=0"},
+		require.Equal(j, "1", j.sendEach("truth", "1", nil))
+		require.Equal(j, "1", j.sendEach("tone", "1", attrMap{scoreMax: 1}), "a declared range takes precedence")
+		require.Equal(j, []string{"score=0", "score=0"},
 			j.send("shop", "app", judged("style", 1, nil), judged("style", 1, attrMap{scoreMin: 1, scoreMax: 5})))
 	})
+}
+
+func TestGuessedScalesAreReported(t *testing.T) {
+	var scales scoreScales
+	isKnown := func(e evaluation) bool {
+		e.hasValue, e.byUser = true, true
+		step := &Step{Span: &Span{}, evaluations: []evaluation{e}}
+		scales.decide([]*Step{step})
+		return maps.Collect(step.Scores())[e.name]
+	}
+	require.True(t, isKnown(evaluation{name: "thumbs", value: 1}))
+	require.False(t, isKnown(evaluation{name: "thumbs", value: -1}))
+	for range warnedScores - 1 {
+		require.False(t, isKnown(evaluation{name: "thumbs", value: 1}))
+	}
+	require.True(t, isKnown(evaluation{name: "thumbs", value: 1}), "one stray score does not warn forever")
+	require.False(t, isKnown(evaluation{name: "rating", value: 4}))
+	require.True(t, isKnown(evaluation{name: "rating", value: 4, hasRange: true, minimum: 1, maximum: 5}))
+	require.False(t, isKnown(evaluation{name: "rating", value: 1}))
+	require.True(t, isKnown(evaluation{name: "csat", value: 4, namedAsStars: true}))
 }
 
 func TestDroppedScoreDoesNotAffectOtherEvaluationsOfItsSpan(t *testing.T) {
 	onBothPaths(t, func(j *judgments) {
 		require.Equal(j, []string{"invalid_value", "score=0.5"},
-			j.send("shop", "app", attrMap{"event": judged("tone", 4, nil), "second event": judged("truth", 0.5, nil)}))
+			j.send("shop", "app", attrMap{"event": judged("tone", 7, nil), "second event": judged("truth", 0.5, nil)}))
 	})
 }
 
@@ -109,46 +195,56 @@ func answer(chat, response string) attrMap {
 	return attrMap{"gen_ai.operation.name": "chat", "gen_ai.conversation.id": chat, responseIDAttribute: response, "trace": chat}
 }
 
-func TestVotesNeedAKnownScale(t *testing.T) {
+func TestVotesOfAllConventionsFindTheirScale(t *testing.T) {
 	for _, c := range []struct {
 		scope, rangeOf string
 		vote           func(value int) attrMap
 	}{
 		{"app", evaluationPrefix, func(v int) attrMap { return judged("user_feedback", v, nil) }},
 		{"app", "annotation", func(v int) attrMap {
-			return attrMap{"annotation.name": "stars", "annotation.annotator_kind": "HUMAN", "annotation.score": v}
+			return attrMap{"annotation.name": "quality", "annotation.annotator_kind": "HUMAN", "annotation.score": v}
 		}},
-		{logfireFeedback, evaluationPrefix, func(v int) attrMap { return attrMap{logfireFeedbackName: "stars", "stars": v} }},
+		{logfireFeedback, evaluationPrefix, func(v int) attrMap { return attrMap{logfireFeedbackName: "quality", "quality": v} }},
 	} {
 		j := &judgments{T: t, chats: NewTurnAssembler()}
 		j.send("shop", "app", answer("c", "r"))
 		worst, good := c.vote(1), c.vote(4)
 		worst["about"], good["about"] = "c/1", "c/1"
-		require.Equal(t, []string{"invalid_value", "invalid_value"}, j.send("shop", c.scope, worst, good))
-		worst[c.rangeOf+".score.min"], worst[c.rangeOf+".score.max"] = 1, 5
-		require.Equal(t, []string{"chat=c scale=5 score=1"}, j.send("shop", c.scope, worst))
+		require.Equal(t, []string{"chat=c scale=5 score=1", "chat=c scale=5 score=4"}, j.send("shop", c.scope, worst, good))
+		worst[c.rangeOf+".score.min"], worst[c.rangeOf+".score.max"] = 1, 3
+		require.Equal(t, []string{"chat=c scale=3 score=1"}, j.send("shop", c.scope, worst))
 	}
 }
 
-func TestLangfuseScoresNeedAKnownScale(t *testing.T) {
-	s := newScoreScenario(t)
-	s.turn("shop", 1, 1)
-	s.turn("bank", 2, 1)
-	s.pass(time.Minute)
-	s.score(`"traceId": "T1", "name": "feedback", "value": 4`) // rejected on arrival
-	s.score(`"traceId": "T1", "name": "feedback", "value": 1`)
-	s.score(`"traceId": "T2", "name": "feedback", "value": 1`)
-	s.score(`"traceId": "T1", "name": "feedback", "value": 3, "metadata": {"` + scoreMax + `": 5}`)
-	require.Equal(t, []string{"rejected for data.score", "bank positive 2/1", "shop CSAT in c"}, s.events)
+func TestLangfuseScoresHaveTheScaleOfTheirTurnsBot(t *testing.T) {
+	for _, turnsComeFirst := range []bool{true, false} {
+		s := newScoreScenario(t)
+		sendTurns := func() {
+			s.turn("shop", 1, 1)
+			s.turn("bank", 2, 1)
+			s.pass(time.Minute)
+		}
+		if turnsComeFirst {
+			sendTurns()
+		}
+		s.score(`"traceId": "T1", "name": "feedback", "value": 4`)
+		s.score(`"traceId": "T1", "name": "feedback", "value": 1`)
+		s.score(`"traceId": "T2", "name": "feedback", "value": 1`)
+		s.score(`"traceId": "T2", "name": "feedback", "value": 20`)
+		if !turnsComeFirst {
+			sendTurns()
+		}
+		require.ElementsMatch(t, []string{"shop CSAT in c", "shop CSAT in c", "bank positive 2/1", "rejected for data.score"}, s.events)
+	}
 }
 
-func TestUnknownScalesAreBounded(t *testing.T) {
+func TestScoreNamesAreBounded(t *testing.T) {
 	var scales scoreScales
-	for i := range 2 * maxUnknownScales {
-		scales.add(scoreName{name: key(i)})
+	for i := range 2 * maxScoreNames {
+		scales.historyOf(scoreName{name: key(i)})
 	}
-	require.Len(t, scales.unknown, maxUnknownScales)
-	require.True(t, scales.unknown[scoreName{name: 2*maxUnknownScales - 1}])
+	require.Len(t, scales.histories, maxScoreNames)
+	require.Contains(t, scales.histories, scoreName{name: 2*maxScoreNames - 1})
 }
 
 func TestFailedEvaluationsAreSkipped(t *testing.T) {

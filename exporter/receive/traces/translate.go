@@ -60,9 +60,6 @@ func (t *Translator) write(s *Step) {
 
 func (t *Translator) writeEvaluation(s *Step, i int) bool {
 	e := &s.evaluations[i]
-	if s.isScore() && e.hasValue && !e.inRange() {
-		return false // already rejected on arrival; see Score.Problem
-	}
 	if problem := e.problem(); problem != "" {
 		why := &event.Reject{Reason: event.InvalidValue, Kind: event.EvaluationGiven, Field: "data.score"}
 		t.Reject(s, why, fmt.Sprintf("span %q: %s", s.name, problem))

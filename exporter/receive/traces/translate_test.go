@@ -196,8 +196,8 @@ func TestSpansProduceGoldenEvents(t *testing.T) {
 		{"cost of something else", []testSpan{{"ai/1", 0, 9, with(chat, attrMap{"ai.response.providerMetadata": `{"openai": {"cost": 1}}`})}}},
 		{"blanks", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"gen_ai.conversation.id": " \n", "gen_ai.provider.name": " ", "gen_ai.request.model": "m"})}}},
 		{"cached tokens reported separately from the input", []testSpan{{"s/1", 0, 9, with(chat, attrMap{"gen_ai.usage.input_tokens": 12, "gen_ai.usage.cache_read.input_tokens": 1000})}}},
-		{"score out of range", []testSpan{{"s/1", 0, 9, attrMap{"event": attrMap{"gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": 4, "gen_ai.evaluation.score.label": "good"}}}}},
-		{"score out of range, and nothing else", []testSpan{{"s/1", 0, 9, attrMap{"gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": 4}}}},
+		{"score out of range", []testSpan{{"s/1", 0, 9, attrMap{"event": attrMap{"gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": 40, "gen_ai.evaluation.score.label": "good"}}}}},
+		{"score out of range, and nothing else", []testSpan{{"s/1", 0, 9, attrMap{"gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": 40}}}},
 		{"names with special characters", []testSpan{{"s/1", 0, 9, attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": `"a" \b <c> & d'é` + "\t👍\x7f", "gen_ai.conversation.id": `\`}}}},
 		{"user feedback outside a chat", []testSpan{{"s/1", 0, 9, attrMap{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1}}}},
 		{"several evaluations", []testSpan{{"s/1", 0, 9, attrMap{

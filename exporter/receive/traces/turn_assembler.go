@@ -43,14 +43,16 @@ func NewTurnAssembler() *TurnAssembler {
 func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 	c.now = max(c.now, at)
 	added := make([]*node, 0, len(spans))
+	var scored []*Step
 	for _, span := range spans {
 		s := &Step{} // allocated one by one, because one waiting span must not keep the others in memory
 		s.recognize(span, path)
 		if s.isScore() {
-			c.addScore(s)
+			if c.addScore(s) {
+				scored = append(scored, s)
+			}
 			continue
 		}
-		c.scales.learn(s)
 		if s.isToolExecution() {
 			c.stateOf(s.bot).hasToolSpans = true
 		}
@@ -60,10 +62,16 @@ func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 			t = &traceTree{key: id}
 			c.traces[id] = t
 		}
-		if n := c.insert(t, s); n != nil {
-			added = append(added, n)
+		n := c.insert(t, s)
+		if n == nil {
+			continue
+		}
+		added = append(added, n)
+		if len(s.evaluations) > 0 {
+			scored = append(scored, s)
 		}
 	}
+	c.scales.decide(scored) // on arrival, because the spans of one request can be completed at different times
 	// Most spans arrive together with their parent, so schedule them only after all are inserted.
 	for _, n := range added {
 		if n.parent == nil || n.parent.counted {
@@ -162,7 +170,7 @@ func (c *TurnAssembler) Complete(at int64, isHandoverTool func(tool string) bool
 		c.finalize(e)
 	}
 	w.votes = c.resolveVotes(w, roots)
-	c.applyScales(w)
+	c.decideLateScales(w.votes)
 	for _, n := range done {
 		c.release(n)
 	}
