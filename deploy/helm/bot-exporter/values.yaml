@@ -118,7 +118,7 @@ web:
 receiver:
   # -- Deploy the receiver.
   enabled: false
-  # -- Number of receiver pods. Any pod can handle any request.
+  # -- Number of receiver pods. With more than one, let bots that send traces set `bot.chats=true`, or their tokens can be counted twice.
   replicas: 1
   # -- Name of the Secret with the bearer tokens. Required. Its key "tokens" lists all accepted tokens, one per line.
   # Its key "prometheus" contains the token that the ServiceMonitor or PodMonitor uses for scraping, which must also be
