@@ -3,6 +3,7 @@ package receive
 import (
 	"bytes"
 	"crypto/subtle"
+	"errors"
 	"fmt"
 	"log/slog"
 	"net/http"
@@ -41,6 +42,11 @@ func isStrong(token []byte) bool {
 	return len(token) >= minStrongLength && !bytes.ContainsFunc(token, unusual) && digitThenLetter.Match(token)
 }
 
+// isHeading reports whether a line is a heading or an INI comment, such as "[shop]", "Staging:" or "; shop".
+func isHeading(line []byte) bool {
+	return sectionHeader.Match(line) || bytes.HasSuffix(line, []byte(":")) || bytes.HasPrefix(line, []byte(";"))
+}
+
 // parseTokens parses a tokens file. It evaluates each line independently, so adding a token never
 // revokes another token.
 func parseTokens(text []byte) *tokenList {
@@ -51,9 +57,10 @@ func parseTokens(text []byte) *tokenList {
 		lineEnd = []byte("\r")
 	}
 	for i, line := range bytes.Split(text, lineEnd) {
-		switch line = bytes.TrimFunc(line, textinput.Invisible); {
+		line = bytes.TrimFunc(line, textinput.Invisible)
+		switch {
 		case len(line) == 0 || line[0] == '#':
-		case !letterOrDigit.Match(line) || sectionHeader.Match(line) || unexpandedVariable.Match(line):
+		case !letterOrDigit.Match(line) || isHeading(line) || unexpandedVariable.Match(line):
 			ignored = append(ignored, i+1)
 		default:
 			list.tokens = append(list.tokens, line)
@@ -69,8 +76,8 @@ func parseTokens(text []byte) *tokenList {
 	}
 	if ignored != nil {
 		list.warnings = append(list.warnings, "ignored "+lineNumbers(ignored)+": a line is not a valid token if it has no letters or "+
-			"digits, is a [section] header, or contains an unexpanded ${VARIABLE}. Replace the line with a token, or start it with # "+
-			"to make it a comment")
+			"digits, ends in a colon, starts with a semicolon, is a [section] header, or contains an unexpanded ${VARIABLE}. "+
+			"Replace the line with a token, or start it with # to make it a comment")
 	}
 	if list.tokens == nil {
 		list.warnings = append(list.warnings, "no valid tokens found, so the receiver rejects all events. Generate a token with "+
@@ -124,6 +131,22 @@ func (f *tokenFile) read() (*tokenList, error) {
 	return f.list, nil
 }
 
+// errNoTokens is shown to clients that have not authenticated, so it does not name the file.
+var errNoTokens = errors.New("the receiver's token file is unreadable or has no valid tokens; see the receiver's log")
+
+// currentTokens rereads the tokens file. It returns errNoTokens if no client could authenticate.
+func (s *server) currentTokens() ([][]byte, error) {
+	list, err := s.tokens.read()
+	if err != nil {
+		s.Log.Error("failed to read token file; rejecting all events", "err", err)
+		return nil, errNoTokens
+	}
+	if len(list.tokens) == 0 {
+		return nil, errNoTokens
+	}
+	return list.tokens, nil
+}
+
 // requireToken wraps next so that it receives only requests with a valid token. It rereads the
 // tokens file for each request.
 func (s *server) requireToken(next http.Handler) http.Handler {
@@ -131,18 +154,14 @@ func (s *server) requireToken(next http.Handler) http.Handler {
 		return next
 	}
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		list, err := s.tokens.read()
-		if err != nil {
-			s.Log.Error("failed to read token file; rejecting all events", "err", err)
-		}
-		if err != nil || len(list.tokens) == 0 { // Senders retry after 503, but drop their events after 401.
-			s.reject(w, r, rejection{status: http.StatusServiceUnavailable, reason: notStored, text: "failed to authenticate the " +
-				"request: the receiver's token file is unreadable or has no valid tokens; see the receiver's log, and retry when the " +
-				"file is fixed"})
+		tokens, err := s.currentTokens()
+		if err != nil { // Senders retry after 503, but drop their events after 401.
+			s.reject(w, r, rejection{status: http.StatusServiceUnavailable, reason: notStored,
+				text: "failed to authenticate the request: " + err.Error() + ", and retry when the file is fixed"})
 			return
 		}
 		given, known := presentedToken(r), 0
-		for _, t := range list.tokens {
+		for _, t := range tokens {
 			known |= subtle.ConstantTimeCompare([]byte(given), t)
 		}
 		if known == 0 {

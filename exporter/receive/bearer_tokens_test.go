@@ -33,11 +33,11 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 	}{
 		{"strong", http.StatusAccepted, "No warnings.", []string{
 			"0f1e2d3c4b5a69788796a5b4c3d2e1f0", "q+XbTzRk7mPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=", "3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59",
-			"110201543:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw", ";k3F9x!Lq0zT7vBn2Wd8<9aQz7Lm3X$v{1}",
+			"110201543:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw", "k;3F9x!Lq0zT7vBn2Wd8<9aQz7Lm3X$v{1}",
 		}},
 		{"weak", http.StatusAccepted, "Token file: weak token on line 3: ", []string{
-			strongToken[1:], "shop-prod-bot", "XkQpLmZvRtYwBn", ";k3F9x!Lq0zT7vBn2Wd8", "<9aQz7Lm3Xv1Rt5Yb8Nc", "secret", "//shop", "--shop",
-			"shop2", "2026-12-01", "Production-Tokens:", "Production-Tokens-2026", "customer-service-bot-production-2026",
+			strongToken[1:], "shop-prod-bot", "XkQpLmZvRtYwBn", "k3F9x!Lq0zT7vBn2Wd8;", "<9aQz7Lm3Xv1Rt5Yb8Nc", "secret", "//shop", "--shop",
+			"shop2", "2026-12-01", "changeme", ":shop", "shop: secret", "Production-Tokens-2026", "customer-service-bot-production-2026",
 			"ProductionTokensForTheShopAssistant-2026",
 			"REPLACE_WITH_YOUR_TOKEN_FROM_THE_VAULT", "$BOT_TOKEN", "[shop", "a${}b", "пароль", "two words", "abc-4,abc-5",
 			strongToken + " # shop", `"` + strongToken + `"`, "“" + strongToken + "”", "Bearer " + strongToken,
@@ -45,6 +45,7 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 		{"ignored", http.StatusUnauthorized, "Token file: ignored line 3: ", []string{
 			"---", "====================", "*****", "[shop]", "[" + strongToken + "]", "${BOT_TOKEN}", "shop-${BOT_TOKEN}", `"${BOT_TOKEN}"`,
 			"${BOT_TOKEN:-default}", "${env:BOT_TOKEN}", "${{ secrets.BOT_TOKEN }}",
+			"Production-Tokens:", "Tokens of the shop :", strongToken + ":", "; tokens of the shop", ";" + strongToken,
 		}},
 		{"comment", http.StatusUnauthorized, "No warnings.", []string{"# shop", "#" + strongToken}},
 	} {
@@ -85,7 +86,7 @@ func TestRandomTokensAreStrong(t *testing.T) {
 }
 
 func TestFileWithoutTokensStartsTheReceiverButAuthenticatesNobody(t *testing.T) {
-	for _, line := range []string{"# shop", "-----", "[shop]", "${BOT_TOKEN}"} {
+	for _, line := range []string{"# shop", "-----", "[shop]", "${BOT_TOKEN}", "Staging:", "; shop"} {
 		t.Run(line, func(t *testing.T) {
 			path := filepath.Join(t.TempDir(), "tokens")
 			writeLines(t, path, line)
@@ -93,7 +94,29 @@ func TestFileWithoutTokensStartsTheReceiverButAuthenticatesNobody(t *testing.T) 
 			for _, header := range []string{"", "Bearer ", "Bearer " + line} {
 				require.Equal(t, http.StatusServiceUnavailable, r.post("/", customEvent, "Authorization", header).Code, header)
 			}
+			require.Equal(t, http.StatusServiceUnavailable, r.do(http.MethodGet, "/-/ready", "").Code)
 			require.Contains(t, strings.Join(r.Handler.(*Receiver).Warnings(), "\n"), "no valid tokens found")
+		})
+	}
+}
+
+func TestHeadingsAreIgnoredInAnyLayout(t *testing.T) {
+	for name, text := range map[string]string{
+		"CRLF":                "Staging:\r\n; shop\r\nTOKEN\r\n",
+		"CR":                  "Staging:\r; shop\rTOKEN\r",
+		"BOM":                 "\uFEFF; shop\n\uFEFFStaging:\nTOKEN",
+		"indentation":         "\tStaging:\n  ; shop\n  TOKEN\n",
+		"trailing whitespace": "Staging: \t\nProduction:\u00a0\u200b\nTOKEN \n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			path := filepath.Join(t.TempDir(), "tokens")
+			text = strings.Replace(text, "TOKEN", strongToken, 1)
+			writeLines(t, path, text)
+			require.Equal(t, [][]byte{[]byte(strongToken)}, parseTokens([]byte(text)).tokens)
+			warnings, err := TokenWarnings(path)
+			require.NoError(t, err)
+			require.Len(t, warnings, 1)
+			require.Contains(t, warnings[0], "ignored line 1, line 2: ")
 		})
 	}
 }

@@ -312,11 +312,3 @@ func webhookHandshake(w http.ResponseWriter, r *http.Request) {
 		w.Header().Set("WebHook-Allowed-Rate", "*")
 	}
 }
-
-func (s *server) ready(w http.ResponseWriter, r *http.Request) {
-	if err := s.publisher.Ready(r.Context()); err != nil {
-		http.Error(w, "not ready: "+err.Error(), http.StatusServiceUnavailable)
-		return
-	}
-	fmt.Fprintln(w, "ready")
-}
