@@ -13,7 +13,8 @@ var (
 		metric.OneOf("protocol", "cloudevents", "otlp"))
 	ReceiverRejected = metric.StreamCounter("bot_exporter_receive_refused_total",
 		"Number of rejected requests, plus the number of rejected spans in accepted requests, by reason.",
-		metric.OneOf("reason", append(metric.EnumLabel[event.Reason]("").Values, "not_stored", "not_found", "unauthorized", "cross_origin")...))
+		metric.OneOf("reason", append(metric.EnumLabel[event.Reason]("").Values, "not_stored", "not_found", "unauthorized", "cross_origin",
+			"rate_limited", "unexpected_tls")...))
 	IgnoredSpans = metric.StreamCounter("bot_exporter_receive_ignored_spans_total",
 		"Number of received spans that were ignored because they describe no LLM call, tool call, AI agent run or evaluation, "+
 			"by instrumentation library.",

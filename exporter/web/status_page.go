@@ -165,7 +165,7 @@ func dashboardLinks(modules []*collectors.Module, grafana *url.URL) (links []das
 }
 
 // describeRejectedRequests summarizes the requests that the HTTP receiver in this process rejected
-// because of an invalid token, an unknown path or their origin. These rejections are not published to
+// before it read their events, for example because of a wrong token. These rejections are not published to
 // the stream, so they have to be read from the receiver's metrics.
 func describeRejectedRequests(registry prometheus.Gatherer) string {
 	families, _ := registry.Gather() // partial results are good enough
@@ -177,11 +177,15 @@ func describeRejectedRequests(registry prometheus.Gatherer) string {
 		for _, m := range f.GetMetric() {
 			for _, l := range m.GetLabel() {
 				if n := m.GetCounter().GetValue(); n > 0 && l.GetValue() == "unauthorized" {
-					list = append(list, requestCount(n)+" without a valid token (401)")
+					list = append(list, requestCount(n)+" without a valid token or password (401)")
 				} else if n > 0 && l.GetValue() == "not_found" {
 					list = append(list, requestCount(n)+" to an unknown path (404)")
 				} else if n > 0 && l.GetValue() == "cross_origin" {
 					list = append(list, requestCount(n)+" from a web page (403)")
+				} else if n > 0 && l.GetValue() == "rate_limited" {
+					list = append(list, requestCount(n)+" over the rate limit (429)")
+				} else if n > 0 && l.GetValue() == "unexpected_tls" {
+					list = append(list, requestCount(n)+" with TLS to a port without TLS (start the sender's endpoint with http://)")
 				}
 			}
 		}

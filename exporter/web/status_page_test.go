@@ -114,11 +114,14 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 
 func TestRejectedRequestsOmitZeroCounts(t *testing.T) {
 	for want, counted := range map[string]map[string]float64{
-		"":                                       {"unauthorized": 0, "not_found": 0},
-		"2 requests without a valid token (401)": {"unauthorized": 2, "not_found": 0},
-		"3 requests to an unknown path (404)":    {"not_found": 3, "unauthorized": 0},
-		"1 request to an unknown path (404)":     {"not_found": 1},
-		"4 requests from a web page (403)":       {"cross_origin": 4},
+		"": {"unauthorized": 0, "not_found": 0},
+		"2 requests without a valid token or password (401)": {"unauthorized": 2, "not_found": 0},
+		"3 requests to an unknown path (404)":                {"not_found": 3, "unauthorized": 0},
+		"1 request to an unknown path (404)":                 {"not_found": 1},
+		"4 requests from a web page (403)":                   {"cross_origin": 4},
+		"5 requests over the rate limit (429)":               {"rate_limited": 5},
+
+		"6 requests with TLS to a port without TLS (start the sender's endpoint with http://)": {"unexpected_tls": 6},
 	} {
 		t.Run(want, func(t *testing.T) {
 			r := prometheus.NewRegistry()
@@ -150,7 +153,7 @@ func TestStatusPageShowsClockSkewAndReceiverRejections(t *testing.T) {
 		"<td>invalid_value</td><td>data.chat</td><td>message.user</td><td>7 (rejected by the receiver)</td>", "<dt>Rejected messages</dt><dd>7</dd>",
 		"bot shop have timestamps about 3 days in the past, so they are counted at the time they were received. Check the bot&#39;s clock",
 		"bot bank have timestamps about 2 hours in the future, so they are counted at the time they were received",
-		"the receiver has rejected 5 requests without a valid token (401).",
+		"the receiver has rejected 5 requests without a valid token or password (401).",
 	} {
 		require.Contains(t, text, want)
 	}
