@@ -69,11 +69,19 @@ func startCluster(t *testing.T) *cluster {
 	})
 	c.nc = dial(t, Config{URLs: c.urls()})
 	require.EventuallyWithT(t, func(a *assert.CollectT) {
-		_, err := EnsureStream(t.Context(), c.nc, StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}})
+		_, err := EnsureStream(oneAttempt(t), c.nc, StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}})
 		require.NoError(a, err) // a cluster stream gets three replicas, so this fails until all servers have joined
 	}, testTimeout, 50*time.Millisecond)
 	c.healthy()
 	return c
+}
+
+// oneAttempt returns the context for a request that the test retries. A cluster that is electing a
+// leader does not respond at all, so the request must not wait for the long default timeout.
+func oneAttempt(t *testing.T) context.Context {
+	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
+	t.Cleanup(cancel)
+	return ctx
 }
 
 func (c *cluster) urls() (urls []string) {
@@ -169,7 +177,7 @@ func TestClusterFaultsLoseNoMessages(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t)
 	r := newReader(t, dial(t, Config{URLs: c.urls()}))
-	r.source.timing = defaultTiming
+	r.source.timing = productionTiming
 	var stored atomic.Int64
 	stop := c.publisher(&stored)
 	reading, cancel := context.WithCancel(t.Context())
@@ -228,7 +236,7 @@ func TestClusterFaultsLoseNoMessages(t *testing.T) {
 		{"leader steps down", false, func() {
 			old := c.healthy()
 			require.Eventually(t, func() bool {
-				_, _ = c.nc.Request("$JS.API.STREAM.LEADER.STEPDOWN."+streamName, nil, requestTimeout)
+				_, _ = c.nc.Request("$JS.API.STREAM.LEADER.STEPDOWN."+streamName, nil, productionTiming.request)
 				return c.healthy() != old
 			}, testTimeout, pollInterval)
 		}},

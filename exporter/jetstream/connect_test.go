@@ -1,6 +1,7 @@
 package jetstream
 
 import (
+	"errors"
 	"io"
 	"log/slog"
 	"net"
@@ -132,8 +133,9 @@ func TestTLSAddressRejectsPlaintextServer(t *testing.T) {
 	nc, err := Connect(t.Context(), Config{URLs: []string{"tls" + strings.TrimPrefix(n.URL(), "nats")}, Observer: w.observer()})
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
-	require.Eventually(t, func() bool { return len(w.get().failed) > 0 }, testTimeout, pollInterval)
-	require.ErrorIs(t, w.get().failed[0], nats.ErrSecureConnWanted)
+	require.EventuallyWithT(t, func(c *assert.CollectT) {
+		require.ErrorIs(c, errors.Join(w.get().failed...), nats.ErrSecureConnWanted)
+	}, testTimeout, pollInterval)
 	require.False(t, nc.IsConnected())
 }
 
@@ -207,7 +209,7 @@ func TestSilentServerTimesOutAndNextIsTried(t *testing.T) {
 		_, err = opts.Connect()
 		require.Error(t, err)
 		require.Len(t, server.conns, 2)
-		require.LessOrEqual(t, time.Since(begin), 2*requestTimeout)
+		require.LessOrEqual(t, time.Since(begin), 2*productionTiming.request)
 	})
 }
 

@@ -13,10 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-const (
-	consumerPrefix    = "bot-exporter-"
-	inactiveThreshold = 30 * time.Second // the server deletes a consumer after this long without pull requests
-)
+const consumerPrefix = "bot-exporter-"
 
 // createConsumer creates a JetStream consumer that starts right after the last applied message, and
 // subscribes to its messages.
@@ -26,7 +23,7 @@ func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, a
 	// two processes.
 	name := consumerPrefix + rand.Text()[:10] // kept short (50 random bits), because every delivered message carries the name
 	s.replaceLeftover(name)
-	cfg := completeConsumerConfig(jetstream.ConsumerConfig{
+	cfg := s.completeConsumerConfig(jetstream.ConsumerConfig{
 		DeliverPolicy: jetstream.DeliverByStartSequencePolicy, OptStartSeq: at.Seq + 1, FilterSubjects: verified.consumerFilter,
 	}, name, verified)
 	p := &puller{
@@ -65,9 +62,9 @@ func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, a
 }
 
 // completeConsumerConfig adds the settings that all consumers share to a start position and a filter.
-func completeConsumerConfig(cfg jetstream.ConsumerConfig, name string, verified *verifiedStream) jetstream.ConsumerConfig {
+func (s *Source) completeConsumerConfig(cfg jetstream.ConsumerConfig, name string, verified *verifiedStream) jetstream.ConsumerConfig {
 	cfg.Name, cfg.Description = name, "reads the stream for the bot exporter"
-	cfg.AckPolicy, cfg.MemoryStorage, cfg.Replicas, cfg.InactiveThreshold = jetstream.AckNonePolicy, true, 1, inactiveThreshold
+	cfg.AckPolicy, cfg.MemoryStorage, cfg.Replicas, cfg.InactiveThreshold = jetstream.AckNonePolicy, true, 1, s.timing.inactive
 	if limit := verified.Config.ConsumerLimits.InactiveThreshold; limit > 0 {
 		cfg.InactiveThreshold = min(cfg.InactiveThreshold, limit)
 	}

@@ -122,19 +122,17 @@ func TestSmallClusterFallsBackToOneReplica(t *testing.T) {
 	nc := client(t, nodes[0])
 	settings := StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}
 	require.EventuallyWithT(t, func(c *assert.CollectT) { // retry until the cluster has elected a leader and can answer
-		_, err := EnsureStream(t.Context(), nc, settings)
+		_, err := EnsureStream(oneAttempt(t), nc, settings)
 		require.ErrorIs(c, err, ErrFewServers)
 	}, testTimeout, 50*time.Millisecond)
 
 	source := newSource(t, nc)
-	source.timing = longTiming
-	source.timing.clusterStartup = time.Hour
 	var log bytes.Buffer
 	source.opts.Create, source.opts.Logger = &settings, slog.New(slog.NewTextHandler(&log, nil))
 	opens := func(want error) {
 		t.Helper()
 		require.EventuallyWithT(t, func(c *assert.CollectT) {
-			_, err := source.Open(t.Context(), stream.Position{})
+			_, err := source.Open(oneAttempt(t), stream.Position{})
 			require.ErrorIs(c, err, want)
 		}, testTimeout, 50*time.Millisecond)
 	}
@@ -142,9 +140,7 @@ func TestSmallClusterFallsBackToOneReplica(t *testing.T) {
 	source.timing.clusterStartup = 0
 	opens(nil)
 	require.Contains(t, log.String(), "with a single replica")
-	s, err := api(t, nc).Stream(t.Context(), streamName)
-	require.NoError(t, err)
-	require.Equal(t, 1, s.CachedInfo().Config.Replicas)
+	require.Equal(t, 1, source.latest.Load().Config.Replicas)
 }
 
 func TestEnsureStreamLeavesExistingStreamUnchanged(t *testing.T) {

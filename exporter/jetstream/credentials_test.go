@@ -40,6 +40,7 @@ func serveWithConfig(t *testing.T, text string) (n *node, file string) {
 	n.opts, err = server.ProcessConfigFile(file)
 	require.NoError(t, err)
 	n.opts.NoSigs, n.opts.NoLog = true, true
+	n.opts.AuthTimeout, n.opts.TLSTimeout = testTimeout.Seconds(), testTimeout.Seconds()
 	n.start()
 	t.Cleanup(func() { n.Close() })
 	return n, file
@@ -264,9 +265,9 @@ func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
 	file := writeFile(t, "exporter.creds", credentials(time.Now().Add(10*time.Second)))
 	var w watcher
 	nc := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: file, Observer: w.observer()})
+	writeFile(t, file, "\uFEFF"+strings.ReplaceAll(credentials(time.Time{}), "\n", "\r\n"))
 	r := newReader(t, nc)
 	r.readUntil(10)
-	writeFile(t, file, "\uFEFF"+strings.ReplaceAll(credentials(time.Time{}), "\n", "\r\n"))
 	require.Eventually(t, func() bool { return w.get().connected == 2 }, testTimeout, pollInterval)
 	publish(t, nc, 10, 10)
 	r.readUntil(20)
@@ -330,15 +331,12 @@ func TestDocumentedPermissionsSuffice(t *testing.T) {
 		require.NoError(t, s.DeleteMsg(t.Context(), stored))
 		deleted++
 		store(10)
-		if user == "fewest" {
-			r.source.timing.request = time.Second // the request will time out
-		}
-		err = r.open(t.Context())
 		if user == "all" {
-			require.NoError(t, err)
+			require.NoError(t, r.open(t.Context()))
 			require.True(t, r.info.LastAppliedMissing)
 		} else {
-			require.ErrorContains(t, err, "is allowed to publish to $JS.API.STREAM.MSG.GET.EV")
+			r.source.timing.request = time.Second
+			requireErrorEventually(t, "is allowed to publish to $JS.API.STREAM.MSG.GET.EV", func() error { return r.open(t.Context()) })
 		}
 	}
 }
@@ -357,7 +355,7 @@ func TestPermissionViolationIsReportedInsteadOfTimeout(t *testing.T) {
 	for user, wantText := range map[string]string{"deaf": `Subscription to "_INBOX.`, "mute": `Publish to "$JS.API.STREAM.INFO.EV"`} {
 		t.Run(user, func(t *testing.T) {
 			source := newSource(t, connect(user))
-			source.timing.request = 200 * time.Millisecond
+			source.timing.request = shortTimeout
 			require.EventuallyWithT(t, func(c *assert.CollectT) { // under load, the violation may arrive after the first request has timed out
 				_, err := source.Open(t.Context(), stream.Position{})
 				require.ErrorContains(c, err, "lacks a required permission: nats: permissions violation: Permissions Violation for "+wantText)

@@ -1,6 +1,7 @@
 package jetstream
 
 import (
+	"cmp"
 	"context"
 	"encoding/base64"
 	"errors"
@@ -58,14 +59,15 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 		field   string // field of the expected mismatch
 		gone    bool
 		wantErr string
-		slow    bool // waits for a real timeout
+		slow    bool          // waits for a real timeout
+		request time.Duration // replaces timing.request
 	}{
 		"unchanged":                          {infos: []string{fakeInfo(20)}, direct: same},
 		"new leader lags":                    {slow: true, infos: []string{fakeInfo(8), fakeInfo(9), fakeInfo(10)}, direct: same},
 		"new leader stays behind":            {slow: true, infos: []string{fakeInfo(9)}, field: "last_sequence"},
 		"single replica is behind":           {infos: []string{fakeInfo(9, `"num_replicas":3`, `"num_replicas":1`), fakeInfo(20)}, field: "last_sequence"},
-		"first answer is lost":               {slow: true, infos: []string{"", fakeInfo(20)}, direct: same},
-		"no answer":                          {slow: true, infos: []string{""}, wantErr: "failed to get information about stream EV: context deadline exceeded"},
+		"first answer is lost":               {slow: true, request: 20 * time.Second, infos: []string{"", fakeInfo(20)}, direct: same},
+		"no answer":                          {slow: true, request: shortTimeout, infos: []string{""}, wantErr: "failed to get information about stream EV: context deadline exceeded"},
 		"no leader":                          {infos: []string{fakeInfo(20, `"leader":"a",`, "")}, want: ErrNoLeader},
 		"leader is alone":                    {infos: []string{fakeInfo(20, "100000000", "7000000000")}, want: ErrNoLeader},
 		"both followers are offline":         {infos: []string{fakeInfo(20, `"current":true`, `"offline":true`)}, want: ErrNoLeader},
@@ -76,7 +78,7 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 		"follower lags, other":               {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{fakeMessage("TEN")}, field: "anchor"},
 		"deleted":                            {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{notFound}, gone: true},
 		"dropped by the limits":              {infos: []string{fakeInfo(20, `"first_seq":1`, `"first_seq":11`)}, gone: true},
-		"leader does not answer":             {slow: true, infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, wantErr: "is allowed to publish to"},
+		"leader does not answer":             {slow: true, request: shortTimeout, infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, wantErr: "is allowed to publish to"},
 		"leader returns an error":            {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{"error":{"code":503,"err_code":10008,"description":"unavailable"}}`}, wantErr: "unavailable"},
 		"leader sends an invalid response":   {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{missing}, leader: []string{`{}`}, wantErr: "invalid"},
 		"follower returns an error":          {infos: []string{fakeInfo(20)}, direct: []*nats.Msg{{Header: nats.Header{"Status": {"500"}, "Description": {"oops"}}}}, leader: []string{fakeMessage("ten")}},
@@ -101,6 +103,10 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 			respondWith(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
 			s := newSource(t, nc)
 			s.timing.outage = 0 // disable retries
+			s.timing.request = cmp.Or(c.request, s.timing.request)
+			if name == "new leader stays behind" {
+				s.timing.settle = shortTimeout
+			}
 			ten := &stream.Message{Seq: 10, Time: fakeStored.UnixNano(), Data: []byte("ten")}
 			at := stream.Position{Stream: streamName, Created: fakeCreated, Applied: stream.NewApplied(ten, 1)}
 			info, err := s.Check(t.Context(), at)
@@ -112,8 +118,15 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 			case c.want != nil:
 				require.ErrorIs(t, err, c.want)
 			case c.wantErr != "":
-				require.ErrorContains(t, err, c.wantErr)
 				require.False(t, errors.As(err, new(*stream.Mismatch)))
+				if c.request == 0 {
+					require.ErrorContains(t, err, c.wantErr)
+					return
+				}
+				requireErrorEventually(t, c.wantErr, func() error {
+					_, err := s.Check(t.Context(), at)
+					return err
+				})
 			default:
 				require.NoError(t, err)
 				require.Equal(t, c.gone, info.LastAppliedMissing)
@@ -164,6 +177,7 @@ func TestClientSwitchesAwayFromFailingServer(t *testing.T) {
 			t.Parallel()
 			nc, _ := connect()
 			r := newReader(t, nc)
+			r.source.timing.outage, r.source.timing.settle = time.Second, time.Second
 			require.ErrorIs(t, ask(r), nats.ErrNoResponders)
 			require.Eventually(t, func() bool { return ask(r) == nil }, testTimeout, pollInterval)
 			require.Equal(t, good.URL(), nc.ConnectedUrl())

@@ -23,7 +23,33 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	defaultTiming, requestTimeout = longTiming, longTiming.request
+	code := m.Run()
+	if code == 0 {
+		if err := findLeaks(); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			code = 1
+		}
+	}
+	os.Exit(code)
+}
+
+// findLeaks returns an error if goroutines are still running after testTimeout. A single search waits
+// for less than a second, which is too short for a busy machine.
+func findLeaks() error {
+	// If a server stops while it sets up a mirror or a source, these goroutines wait 30 s for a response.
+	const stream = "github.com/nats-io/nats-server/v2/server.(*stream)."
+	mirror := goleak.IgnoreTopFunction(stream + "setupMirrorConsumer.func3")
+	source := goleak.IgnoreTopFunction(stream + "trySetupSourceConsumer.func3")
+	deadline := time.Now().Add(testTimeout)
+	for {
+		err := goleak.Find(mirror, source)
+		if err == nil || time.Now().After(deadline) {
+			return err
+		}
+	}
+}
 
 const (
 	streamName   = "EV"
@@ -32,16 +58,19 @@ const (
 	pollInterval = 5 * time.Millisecond
 )
 
-// shortTiming is the default set of timeouts for single-server tests. It notices a dead consumer
-// quickly, but on a busy machine it may report ErrSilence for a healthy consumer.
-var shortTiming = timing{
-	request: 10 * time.Second, expiry: 2 * time.Second, heartbeat: 500 * time.Millisecond, settle: 5 * time.Second, outage: time.Second,
+// productionTiming is the value of defaultTiming before TestMain replaces it.
+var productionTiming = defaultTiming
+
+// longTiming is the default for all tests, so that none mistakes a busy machine for a failure. A test
+// shortens only the timeout that it waits for, and tolerates that this timeout also ends other requests.
+var longTiming = timing{
+	request: time.Minute, cleanup: time.Minute, origin: time.Minute, outage: time.Minute, clusterStartup: time.Hour,
+	expiry: time.Hour, heartbeat: 20 * time.Second, inactive: time.Hour,
+	settle: 30 * time.Second, // also determines the interval between retries
 }
 
-// longTiming is for tests that must not mistake a busy machine for a failure.
-var longTiming = timing{
-	request: 20 * time.Second, expiry: time.Minute, heartbeat: 10 * time.Second, settle: 10 * time.Second, outage: 20 * time.Second,
-}
+// shortTimeout is for a test that waits for a timeout.
+const shortTimeout = 200 * time.Millisecond
 
 // node is a server that can be stopped and started again at the same address.
 type node struct {
@@ -67,6 +96,7 @@ func serverOptions(dir string) *server.Options {
 	return &server.Options{
 		ServerName: "one", Host: proctest.Loopback(), Port: server.RANDOM_PORT, NoSigs: true, NoLog: true, DisableJetStreamBanner: true,
 		JetStream: true, StoreDir: dir, JetStreamMaxMemory: 64 << 20, JetStreamMaxStore: 4 << 30,
+		AuthTimeout: testTimeout.Seconds(), TLSTimeout: testTimeout.Seconds(), WriteDeadline: testTimeout,
 	}
 }
 
@@ -185,7 +215,6 @@ func newSource(t testing.TB, nc *nats.Conn, subjects ...string) *Source {
 	t.Helper()
 	s, err := NewSource(nc, Options{Stream: streamName, Subjects: subjects})
 	require.NoError(t, err)
-	s.timing = shortTiming
 	t.Cleanup(func() { s.Close() })
 	return s
 }
@@ -224,7 +253,6 @@ func startAndRead(t *testing.T, n int) (*nats.Conn, jetstream.Stream, *reader) {
 	s := create(t, nc)
 	publish(t, nc, 0, n)
 	r := newReader(t, nc)
-	r.source.timing = longTiming
 	r.readUntil(uint64(n))
 	return nc, s, r
 }
@@ -304,6 +332,13 @@ func pause(ctx context.Context, d time.Duration) {
 	case <-ctx.Done():
 	case <-time.After(d):
 	}
+}
+
+// requireErrorEventually calls f until its error contains the text. It is for operations with a short
+// timeout, which on a busy machine may end an earlier request than the test expects.
+func requireErrorEventually(t *testing.T, text string, f func() error) {
+	t.Helper()
+	require.EventuallyWithT(t, func(c *assert.CollectT) { require.ErrorContains(c, f(), text) }, testTimeout, pollInterval)
 }
 
 // requireBodies checks that the bodies are exactly the n consecutive numbers that start at first.

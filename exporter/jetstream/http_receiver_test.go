@@ -54,12 +54,15 @@ func TestChatEventsAreDerivedThroughLeafNode(t *testing.T) {
 	const turn = `{"resourceSpans": [{"resource": {"attributes": [{"key": "bot.chats", "value": {"boolValue": true}}]}, "scopeSpans": [{"spans": [
 {"traceId": "0af7651916cd43dd8448eb211c80319c", "spanId": "0000000000000001", "startTimeUnixNano": "1800003600000000000", "endTimeUnixNano": "1800003601000000000", "attributes": [
 {"key": "gen_ai.operation.name", "value": {"stringValue": "invoke_agent"}}, {"key": "gen_ai.conversation.id", "value": {"stringValue": "c-1"}}]}]}]}]}`
-	request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/v1/traces", strings.NewReader(turn))
-	request.Header.Set("Content-Type", "application/json")
-	w := httptest.NewRecorder()
-	r.ServeHTTP(w, request)
-	require.Equal(t, http.StatusOK, w.Code, w.Body)
 	var text string
+	proctest.Until(t, "the receiver accepts the trace", func() bool { // like any sender, retry if NATS was too slow
+		request := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/v1/traces", strings.NewReader(turn))
+		request.Header.Set("Content-Type", "application/json")
+		w := httptest.NewRecorder()
+		r.ServeHTTP(w, request)
+		text = w.Body.String()
+		return w.Code == http.StatusOK
+	}, func() string { return text })
 	proctest.Until(t, "the hub has the messages", func() bool {
 		text = ""
 		err := jetstream.ReadLast(t.Context(), hub, jetstream.Options{Stream: "BOT_EVENTS"}, 100, 0, func(m stream.Message) { text += string(m.Data) })

@@ -16,8 +16,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// reasons returns the report's advice about a setting.
-func reasons(r Report, setting string) (list []string) {
+// reasons returns the report's advice about a setting, with one line for each reason.
+func reasons(r Report, setting string) string { return strings.Join(reasonList(r, setting), "\n") }
+
+func reasonList(r Report, setting string) (list []string) {
 	for _, a := range r.Advice {
 		if a.Setting == setting {
 			list = append(list, a.Reason)
@@ -77,7 +79,7 @@ func TestStreamEditsAreReported(t *testing.T) {
 		require.NoError(t, err)
 		log.Reset()
 		r := check()
-		require.Contains(t, strings.Join(reasons(r, v.advice), "\n"), v.reason)
+		require.Contains(t, reasons(r, v.advice), v.reason)
 		require.True(t, slices.ContainsFunc(r.Edits, func(e Edit) bool { return e.Setting == v.setting }), "%+v", r.Edits)
 		require.Contains(t, log.String(), "stream configuration changed")
 		require.Contains(t, log.String(), "setting="+v.setting)
@@ -113,7 +115,7 @@ func TestUnmatchedFilterSubjectIsReported(t *testing.T) {
 	nc := client(t, serve(t))
 	create(t, nc)
 	check, _ := openWithReports(t, newSource(t, nc, "bot.events.>", "bot.event.>"), stream.Position{})
-	require.Contains(t, reasons(check(), "subjects")[0], "no events can arrive on bot.event.> because")
+	require.Contains(t, reasons(check(), "subjects"), "no events can arrive on bot.event.> because")
 }
 
 // The inspection warns about a filter subject that the stream can never hold. For a mirror or a
@@ -141,9 +143,8 @@ func TestFilterSubjectMissingFromOriginsIsReported(t *testing.T) {
 			for subject, unmatched := range map[string]bool{"bot.events.>": true, c.subject: false} {
 				source, err := NewSource(nc, Options{Stream: name, Subjects: []string{subject}})
 				require.NoError(t, err)
-				source.timing = shortTiming
 				check, _ := openWithReports(t, source, stream.Position{})
-				advice := strings.Join(reasons(check(), "subjects"), "")
+				advice := reasons(check(), "subjects")
 				require.NoError(t, source.Close())
 				if unmatched {
 					require.Contains(t, advice, "no events can arrive on bot.events.> because the stream stores only "+c.subject+";", name)
@@ -218,7 +219,7 @@ func TestMirrorGapsCountAsLosses(t *testing.T) {
 
 	check, _ := openWithReports(t, newSource(t, nc, "bot.events.>"), r.at)
 	report := check()
-	require.Len(t, reasons(report, "mirror"), 1)
+	require.Len(t, reasonList(report, "mirror"), 1)
 	require.Empty(t, reasons(report, "origin"))
 	require.Empty(t, reasons(report, "subjects"))
 }
@@ -241,7 +242,7 @@ func TestFilteredMirrorGapsAreExpected(t *testing.T) {
 	require.Equal(t, []uint64{1, 4}, r.seqs)
 	report, err := r.source.inspect(t.Context(), r.at)
 	require.NoError(t, err)
-	require.Contains(t, reasons(report, "mirror")[0], "is a filtered mirror")
+	require.Contains(t, reasons(report, "mirror"), "is a filtered mirror")
 }
 
 // If a mirror's upstream stream (its origin) is recreated, the origin's first new messages never
@@ -261,18 +262,18 @@ func TestRecreatedOriginIsReported(t *testing.T) {
 	require.Empty(t, reasons(check(), "origin"))
 
 	require.NoError(t, js.DeleteStream(t.Context(), "ORIGIN"))
-	require.Contains(t, reasons(check(), "origin")[0], "no longer exists")
+	require.Contains(t, reasons(check(), "origin"), "no longer exists")
 	_, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "ORIGIN", Subjects: []string{"bot.events.>"}})
 	require.NoError(t, err)
 	for _, total := range []int{5, 25} {
 		publish(t, nc, 100, total)
-		require.Contains(t, reasons(check(), "origin")[0], "it was recreated")
+		require.Contains(t, reasons(check(), "origin"), "it was recreated")
 		later, _ := openWithReports(t, newSource(t, nc), r.at)
-		require.Contains(t, reasons(later(), "origin")[0], "it was recreated")
+		require.Contains(t, reasons(later(), "origin"), "it was recreated")
 	}
 	require.NoError(t, mirror.Purge(t.Context()))
 	later, _ := openWithReports(t, newSource(t, nc), r.at)
-	require.Contains(t, reasons(later(), "origin")[0], "it was recreated", "detected from the last counted message")
+	require.Contains(t, reasons(later(), "origin"), "it was recreated", "detected from the last counted message")
 
 	require.NoError(t, js.DeleteStream(t.Context(), streamName))
 	_, err = js.CreateStream(t.Context(), mirror.CachedInfo().Config)
@@ -281,7 +282,7 @@ func TestRecreatedOriginIsReported(t *testing.T) {
 	require.NoError(t, err)
 	report, err := running.inspect(t.Context(), stream.Position{})
 	require.NoError(t, err)
-	require.NotContains(t, strings.Join(reasons(report, "origin"), "\n"), "it was recreated", "the mirror is new, too")
+	require.NotContains(t, reasons(report, "origin"), "it was recreated", "the mirror is new, too")
 }
 
 // A mirror may lag behind its upstream stream. If the mirror is ahead instead, the upstream stream
@@ -315,13 +316,13 @@ func TestOriginLagAndSilenceAreReported(t *testing.T) {
 	}
 	r := look()
 	require.EqualValues(t, 7, r.OriginLag)
-	require.Contains(t, reasons(r, "sources")[0], "(3 not checked)")
-	require.Len(t, reasons(r, "origin"), 1)
-	require.Contains(t, reasons(r, "origin")[0], "C: ")
+	require.Contains(t, reasons(r, "sources"), "(3 not checked)")
+	require.Len(t, reasonList(r, "origin"), 1)
+	require.Contains(t, reasons(r, "origin"), "C: ")
 	r = look()
-	require.Contains(t, strings.Join(reasons(r, "origin"), "\n"), "B: it is not responding", "at the second inspection")
+	require.Contains(t, reasons(r, "origin"), "B: it is not responding", "at the second inspection")
 	now.Sources[1].Active = time.Second
-	require.Len(t, reasons(look(), "origin"), 1)
+	require.Len(t, reasonList(look(), "origin"), 1)
 }
 
 // If a stream copies messages from other streams, the consumer normally gets no subject filter. It
@@ -339,12 +340,11 @@ func TestStreamWithSourcesIsFilteredOnlyIfNeeded(t *testing.T) {
 	waitLastSeq(t, s, 10)
 	require.NoError(t, s.DeleteMsg(t.Context(), 4))
 	r := newReader(t, nc, "bot.events.>")
-	r.source.timing = longTiming
 	r.readUntil(10)
 	require.Empty(t, r.info.Subjects)
 	report, err := r.source.inspect(t.Context(), r.at)
 	require.NoError(t, err)
-	require.Len(t, reasons(report, "sources"), 1)
+	require.Len(t, reasonList(report, "sources"), 1)
 
 	c := s.CachedInfo().Config
 	c.Subjects = []string{"other.>"}
@@ -355,5 +355,5 @@ func TestStreamWithSourcesIsFilteredOnlyIfNeeded(t *testing.T) {
 	check, _ := openWithReports(t, newSource(t, nc, "bot.events.>"), r.at)
 	require.Empty(t, reasons(check(), "origin"))
 	require.NoError(t, js.DeleteStream(t.Context(), "ORIGIN"))
-	require.Contains(t, reasons(check(), "origin")[0], "no longer exists")
+	require.Contains(t, reasons(check(), "origin"), "no longer exists")
 }

@@ -15,8 +15,7 @@ const (
 	// originSilence is how long an upstream stream may send no heartbeat before it counts as
 	// silent. Heartbeats normally arrive every few seconds.
 	originSilence = 30 * time.Second
-	originTimeout = time.Second // timeout for requesting information about an upstream stream
-	maxOrigins    = 16          // maximum number of upstream streams queried per inspection
+	maxOrigins    = 16 // maximum number of upstream streams queried per inspection
 )
 
 // origin holds the last known state of an upstream stream, from which the exporter's stream copies
@@ -100,7 +99,7 @@ func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *j
 	var upstream *jetstream.StreamInfo
 	var err error
 	if info.External == nil && !known.unreachable { // an upstream stream in another account or domain is not queried
-		ctx, cancel := context.WithTimeout(ctx, originTimeout)
+		ctx, cancel := context.WithTimeout(ctx, s.timing.origin)
 		defer cancel()
 		var handle jetstream.Stream
 		if handle, err = s.js.Stream(ctx, info.Name); err == nil {

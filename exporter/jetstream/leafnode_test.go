@@ -36,7 +36,7 @@ func atLeafNode(t *testing.T) (hub, leaf *nats.Conn) {
 	require.EventuallyWithT(t, func(c *assert.CollectT) { // wait until the two servers are connected
 		js, err := API{Domain: "hub"}.Client(leaf)
 		require.NoError(c, err)
-		account, err := js.AccountInfo(t.Context())
+		account, err := js.AccountInfo(oneAttempt(t))
 		require.NoError(c, err)
 		require.Equal(c, "hub", account.Domain)
 	}, testTimeout, pollInterval)
@@ -53,7 +53,6 @@ func TestHubStreamIsReadThroughLeafNode(t *testing.T) {
 		r := newReader(t, leaf)
 		source, err := NewSource(leaf, Options{API: api, Stream: streamName})
 		require.NoError(t, err)
-		source.timing = shortTiming
 		t.Cleanup(func() { source.Close() })
 		r.source = source
 		return r
@@ -109,6 +108,7 @@ func TestImportedAPINeedsStreamResponses(t *testing.T) {
 			r.source.js, err = r.source.opts.API.Client(r.source.nc)
 			require.NoError(t, err)
 			if !complete {
+				r.source.timing.heartbeat = 500 * time.Millisecond
 				require.NoError(t, r.open(t.Context()))
 				for err == nil || errors.Is(err, ErrOrder) { // reopen after ErrOrder, which can occur before the expected ErrSilence
 					if err != nil {
@@ -142,7 +142,6 @@ func TestCreationThroughLeafNodeLogsDomain(t *testing.T) {
 				Logger: slog.New(slog.NewTextHandler(&log, nil)),
 			})
 			require.NoError(t, err)
-			source.timing = longTiming
 			_, err = source.Open(t.Context(), stream.Position{})
 			require.NoError(t, err)
 			require.NoError(t, source.Close())

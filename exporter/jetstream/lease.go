@@ -38,6 +38,7 @@ type Lease struct {
 	opts   LeaseOptions
 	js     jetstream.JetStream
 	config jetstream.ConsumerConfig
+	timing timing
 }
 
 // NewLease returns a Lease that is not held yet.
@@ -47,7 +48,7 @@ func NewLease(nc *nats.Conn, o LeaseOptions) (*Lease, error) {
 		return nil, err
 	}
 	host, _ := os.Hostname() // only a hint for administrators
-	return &Lease{opts: o, js: js, config: jetstream.ConsumerConfig{
+	return &Lease{opts: o, js: js, timing: defaultTiming, config: jetstream.ConsumerConfig{
 		// A durable consumer has as many replicas as its stream, so it still expires if a server fails.
 		Durable: o.Name, FilterSubject: o.Subject, DeliverPolicy: jetstream.DeliverNewPolicy, InactiveThreshold: o.TTL, MemoryStorage: true,
 		Metadata: map[string]string{"host": host, "holder": rand.Text()},
@@ -56,7 +57,7 @@ func NewLease(nc *nats.Conn, o LeaseOptions) (*Lease, error) {
 
 // Claim acquires the lease, or renews it if this Lease holds it already.
 func (l *Lease) Claim(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
+	ctx, cancel := context.WithTimeout(ctx, l.timing.request)
 	defer cancel()
 	consumer, err := l.js.CreateConsumer(ctx, l.opts.Stream, l.config)
 	switch {
@@ -93,7 +94,7 @@ func (l *Lease) explain(ctx context.Context, err error) error {
 // Release gives up the lease if this Lease holds it, so that another process need not wait for it
 // to expire.
 func (l *Lease) Release(ctx context.Context) error {
-	ctx, cancel := context.WithTimeout(ctx, closeTimeout)
+	ctx, cancel := context.WithTimeout(ctx, l.timing.cleanup)
 	defer cancel()
 	_, err := l.js.CreateConsumer(ctx, l.opts.Stream, l.config)
 	if errors.Is(err, jetstream.ErrConsumerExists) {

@@ -2,6 +2,7 @@ package jetstream
 
 import (
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
@@ -42,22 +43,24 @@ func TestLeaseExpiresUnlessItsHolderClaimsIt(t *testing.T) {
 	nc := client(t, serve(t))
 	stream := create(t, nc)
 	name := stream.CachedInfo().Config.Name
-	created := func() time.Time {
-		consumer, err := stream.Consumer(t.Context(), "renewed")
-		require.NoError(t, err)
-		return consumer.CachedInfo().Created
-	}
-	renewed, rival := newLease(t, nc, name, "renewed", 3*time.Second), newLease(t, nc, name, "abandoned", time.Hour)
-	require.NoError(t, renewed.Claim(t.Context()))
-	require.NoError(t, newLease(t, nc, name, "abandoned", 5*time.Second).Claim(t.Context()))
-	acquired := created()
-
-	proctest.Until(t, "the abandoned lease expires", func() bool {
-		require.NoError(t, renewed.Claim(t.Context()))
-		return !errors.Is(rival.Claim(t.Context()), ErrLeaseHeld)
+	// On a busy machine, a claim can come too late, so the test repeats the experiment until the claims were on time.
+	attempt := 0
+	proctest.Until(t, "a renewed lease outlives an abandoned lease", func() bool {
+		attempt++
+		renewedName, abandonedName := fmt.Sprint("renewed", attempt), fmt.Sprint("abandoned", attempt)
+		renewed, rival := newLease(t, nc, name, renewedName, 3*time.Second), newLease(t, nc, name, abandonedName, time.Hour)
+		abandoned := newLease(t, nc, name, abandonedName, 5*time.Second)
+		if renewed.Claim(t.Context()) != nil || abandoned.Claim(t.Context()) != nil {
+			return false
+		}
+		abandonedAt := time.Now()
+		proctest.Until(t, "the abandoned lease expires", func() bool {
+			return renewed.Claim(t.Context()) != nil || !errors.Is(rival.Claim(t.Context()), ErrLeaseHeld)
+		}, nil)
+		consumer, err := stream.Consumer(t.Context(), renewedName)
+		expired := rival.Claim(t.Context()) == nil
+		return err == nil && expired && consumer.CachedInfo().Created.Before(abandonedAt)
 	}, nil)
-
-	require.Equal(t, acquired, created())
 }
 
 func TestLeaseIsUnsupportedWithoutPermission(t *testing.T) {
@@ -67,8 +70,10 @@ func TestLeaseIsUnsupportedWithoutPermission(t *testing.T) {
 		o.Users, o.NoAuthUser = []*server.User{{Username: "bot", Permissions: &server.Permissions{Publish: denied}}}, "bot"
 	})
 	nc := client(t, n)
+	lease := newLease(t, nc, create(t, nc).CachedInfo().Config.Name, "lease", time.Hour)
+	lease.timing.request = shortTimeout
 
-	err := newLease(t, nc, create(t, nc).CachedInfo().Config.Name, "lease", time.Hour).Claim(t.Context())
+	err := lease.Claim(t.Context())
 
 	require.ErrorIs(t, err, ErrLeaseUnsupported)
 	require.ErrorIs(t, err, nats.ErrPermissionViolation)

@@ -41,7 +41,7 @@ func TestTicksAreDeduplicated(t *testing.T) {
 	foreign, err := NewSource(connect("admin"), Options{Stream: "OTHER", Subjects: []string{"bot.events.>"}})
 	require.NoError(t, err)
 	require.ErrorContains(t, foreign.tick(t.Context(), at), "publish to bot.events.tick", "the subject belongs to another stream")
-	mute.timing.request = 200 * time.Millisecond
+	mute.timing.request = shortTimeout
 	require.Error(t, mute.tick(t.Context(), at.Add(2*time.Minute)))
 
 	info, err := one.Check(t.Context(), stream.Position{Created: one.latest.Load().Created, Subjects: one.filter})

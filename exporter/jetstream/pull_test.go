@@ -15,6 +15,8 @@ import (
 // dropMessage discards the next received message, as the NATS client does when its buffer is full.
 func dropMessage(t *testing.T, r *reader) {
 	t.Helper()
+	// The pull requests that were already sent keep their heartbeat interval, but a late heartbeat is not a failure.
+	r.source.pull.timing = longTiming
 	require.Eventually(t, func() bool {
 		select {
 		case m := <-r.source.pull.ch:
@@ -36,8 +38,7 @@ func TestLostMessageIsDetectedAndReadAgain(t *testing.T) {
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.source.timing = longTiming
-	r.source.timing.heartbeat = 3 * time.Second // heartbeats still arrive long before the silence timeout
+	r.source.timing.heartbeat = time.Second
 	r.readUntil(10)
 	publish(t, nc, 10, 10)
 	dropMessage(t, r)
@@ -65,6 +66,7 @@ func TestSilentConsumerIsDetected(t *testing.T) {
 	r := newReader(t, nc)
 	r.readUntil(10)
 	require.NoError(t, r.source.pull.sub.Unsubscribe())
+	r.source.pull.timing.heartbeat = shortTimeout
 	requireNextFails(t, r, ErrSilence)
 	publish(t, nc, 10, 10)
 	r.readUntil(20)
@@ -79,7 +81,6 @@ func TestSlowReaderGetsAllMessagesInOrder(t *testing.T) {
 	const n = 3 * pullBatch
 	publish(t, nc, 0, n)
 	r := newReader(t, nc)
-	r.source.timing = longTiming
 	r.readUntil(1)
 	p := r.source.pull
 	require.Eventually(t, func() bool { return len(p.ch)+len(r.bodies) > pullBatch+pullBatch/2 }, testTimeout, pollInterval)
@@ -157,7 +158,6 @@ func TestPullerHandlesStatusAndSequenceErrors(t *testing.T) {
 	}
 	t.Run("unknown reply subject", func(t *testing.T) {
 		r := newReader(t, nc)
-		r.source.timing = longTiming
 		require.NoError(t, r.open(t.Context()))
 		require.NoError(t, nc.PublishRequest(r.source.pull.inbox+".1", "somewhere", nil))
 		requireNextFails(t, r, ErrOrder)

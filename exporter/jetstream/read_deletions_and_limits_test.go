@@ -39,13 +39,13 @@ func TestReadingResumesAfterPurgedMessages(t *testing.T) {
 func TestConsumerRespectsStreamInactiveThreshold(t *testing.T) {
 	t.Parallel()
 	nc := client(t, serve(t))
-	s := create(t, nc, func(c *jetstream.StreamConfig) { c.ConsumerLimits.InactiveThreshold = 10 * time.Second })
+	s := create(t, nc, func(c *jetstream.StreamConfig) { c.ConsumerLimits.InactiveThreshold = 10 * time.Minute })
 	r := newReader(t, nc)
 	require.NoError(t, r.open(t.Context()))
 	c, err := s.Consumer(t.Context(), r.source.pull.consumer)
 	require.NoError(t, err)
 	config := c.CachedInfo().Config
-	require.Equal(t, 10*time.Second, config.InactiveThreshold)
+	require.Equal(t, 10*time.Minute, config.InactiveThreshold)
 	require.Equal(t, jetstream.AckNonePolicy, config.AckPolicy)
 	require.True(t, config.MemoryStorage)
 	require.Equal(t, 1, config.Replicas)
@@ -59,7 +59,6 @@ func TestPullRespectsServerBatchLimit(t *testing.T) {
 		n := 5 * limit
 		publish(t, nc, 0, n)
 		r := newReader(t, nc)
-		r.source.timing = longTiming
 		r.readUntil(uint64(n))
 		r.requireBodies(0, n)
 		require.Empty(t, r.errs)
@@ -98,10 +97,10 @@ func TestDeleteMarkersAreSkipped(t *testing.T) {
 		c.AllowMsgTTL, c.SubjectDeleteMarkerTTL = true, ttl // messages live at least as long as markers
 	})
 	publish(t, nc, 0, 3)
-	js := api(t, nc)
-	_, err := js.Publish(t.Context(), "bot.events.short", []byte("short"), jetstream.WithMsgTTL(ttl))
-	require.NoError(t, err)
 	r := newReader(t, nc)
+	r.readUntil(3) // leaves pull requests open, so that the server delivers the next messages as soon as it stores them
+	_, err := api(t, nc).Publish(t.Context(), "bot.events.short", []byte("short"), jetstream.WithMsgTTL(ttl))
+	require.NoError(t, err)
 	r.readUntil(5)
 	require.Equal(t, []uint64{5}, r.skips)
 	require.Equal(t, []string{"0", "1", "2", "short"}, r.bodies)
@@ -149,7 +148,6 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 		}
 		publish(t, nc, 3, 1)
 		r := newReader(t, nc)
-		r.source.timing = longTiming
 		r.readUntil(7)
 		require.Empty(t, r.errs)
 		require.Equal(t, 1, r.opened)
@@ -167,7 +165,6 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 		n.restart()
 		waitReachable(t, nc)
 		r := newReader(t, nc)
-		r.source.timing = longTiming
 		r.readUntil(3)
 		require.Equal(t, 1, r.opened)
 		require.Greater(t, r.source.pull.minBytes, 20<<20)
@@ -192,7 +189,6 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 			require.Fail(t, "messages are not stored")
 		}
 		r := newReader(t, nc)
-		r.source.timing = longTiming
 		r.readUntil(n)
 		require.Equal(t, 1, r.opened)
 		require.Empty(t, r.errs)
@@ -207,14 +203,20 @@ func TestScheduledMessageIsDeliveredOnce(t *testing.T) {
 	nc := client(t, serve(t))
 	create(t, nc, func(c *jetstream.StreamConfig) { c.AllowMsgSchedules = true })
 	js := api(t, nc)
-	due := time.Now().Add(2 * time.Second)
-	_, err := js.Publish(t.Context(), "bot.events.later", []byte("later"), jetstream.WithScheduleAt(due), jetstream.WithScheduleTarget(subject))
-	require.NoError(t, err)
+	schedule := func(due time.Time) {
+		_, err := js.Publish(t.Context(), "bot.events.later", []byte("later"), jetstream.WithScheduleAt(due), jetstream.WithScheduleTarget(subject))
+		require.NoError(t, err)
+	}
+	schedule(time.Now().Add(time.Hour))
 	publish(t, nc, 0, 1)
 	r := newReader(t, nc)
-	r.readUntil(3)
-	require.Equal(t, []string{"0", "later"}, r.bodies)
+	r.readUntil(2)
 	require.Equal(t, []uint64{1}, r.skips)
+
+	due := time.Now().Add(2 * time.Second)
+	schedule(due) // replaces the first schedule
+	r.readUntil(4)
+	require.Equal(t, []string{"0", "later"}, r.bodies)
 	require.GreaterOrEqual(t, r.times[1], due.Truncate(time.Second).UnixNano())
 }
 

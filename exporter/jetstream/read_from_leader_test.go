@@ -91,7 +91,16 @@ func TestPeekTrustsOnlyStableLeader(t *testing.T) {
 			}
 			respondWith(t, nc, "$JS.API.STREAM.INFO.EV", infos)
 			respondWith(t, nc, "$JS.API.STREAM.MSG.GET.EV", leader)
-			m, info, err := newSource(t, nc).Peek(t.Context(), stream.Position{Created: fakeCreated, Applied: stream.Applied{Seq: 9}})
+			source, at := newSource(t, nc), stream.Position{Created: fakeCreated, Applied: stream.Applied{Seq: 9}}
+			if c.slow {
+				source.timing.request = shortTimeout
+				requireErrorEventually(t, c.wantErr, func() error {
+					_, _, err := source.Peek(t.Context(), at)
+					return err
+				})
+				return
+			}
+			m, info, err := source.Peek(t.Context(), at)
 			if c.wantErr != "" {
 				require.ErrorContains(t, err, c.wantErr)
 				return

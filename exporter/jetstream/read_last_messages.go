@@ -20,6 +20,10 @@ func ReadLast(ctx context.Context, nc *nats.Conn, o Options, n uint64, follow ti
 	if err != nil {
 		return err
 	}
+	return s.readLast(ctx, n, follow, f)
+}
+
+func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f func(stream.Message)) error {
 	defer s.Close() //nolint:errcheck // the server deletes the consumer later
 	info, err := s.Check(ctx, stream.Position{})
 	if err != nil {

@@ -15,8 +15,7 @@ import (
 )
 
 // requireNextFails reads until Next fails. It checks that the error is one of the wanted errors,
-// and that the following call returns the same error. Beware that on a busy machine, a reader with
-// shortTiming may fail with ErrSilence instead.
+// and that the following call returns the same error.
 func requireNextFails(t *testing.T, r *reader, want ...error) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(t.Context(), testTimeout)
@@ -56,11 +55,9 @@ func TestSourceReportsServerOutage(t *testing.T) {
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.source.timing = longTiming
 	r.readUntil(10)
 	require.NoError(t, n.Close())
 	requireNextFails(t, r, ErrConnectionLost, ErrConsumerGone) // the server may announce its shutdown first
-	r.source.timing = shortTiming
 	require.Eventually(t, func() bool { return !nc.IsConnected() }, testTimeout, pollInterval)
 	_, err := r.source.verify(t.Context(), r.at) // simulate a disconnect between two requests
 	require.ErrorIs(t, r.source.explain(err), ErrNotConnected)
@@ -88,7 +85,6 @@ func TestReconnectRequiresReopening(t *testing.T) {
 	nc, _, r := startAndRead(t, 10)
 	require.NoError(t, nc.ForceReconnect())
 	requireNextFails(t, r, ErrConnectionLost)
-	r.source.timing = shortTiming
 	waitReachable(t, nc)
 	publish(t, nc, 10, 10)
 	r.readUntil(20)

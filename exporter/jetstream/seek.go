@@ -59,7 +59,7 @@ func (s *Source) SeqBefore(ctx context.Context, t time.Time) (uint64, error) {
 // probe creates a consumer only to learn where it starts and how many messages it would deliver.
 // Unlike a direct get by time, this works with every server version and stream configuration.
 func (s *Source) probe(ctx context.Context, verified *verifiedStream, cfg jetstream.ConsumerConfig) (*jetstream.ConsumerInfo, error) {
-	cfg = completeConsumerConfig(cfg, consumerPrefix+rand.Text()[:10], verified)
+	cfg = s.completeConsumerConfig(cfg, consumerPrefix+rand.Text()[:10], verified)
 	ctx, cancel := context.WithTimeout(ctx, s.timing.request)
 	defer cancel()
 	c, err := s.js.CreateConsumer(ctx, s.opts.Stream, cfg)
@@ -67,7 +67,7 @@ func (s *Source) probe(ctx context.Context, verified *verifiedStream, cfg jetstr
 		s.opts.API.deleteConsumerAsync(s.nc, s.opts.Stream, cfg.Name) // The server may still create it.
 		return nil, s.explain(err)
 	}
-	ctx, cancel = context.WithTimeout(ctx, closeTimeout)
+	ctx, cancel = context.WithTimeout(ctx, s.timing.cleanup)
 	defer cancel()
 	_ = s.js.DeleteConsumer(ctx, s.opts.Stream, cfg.Name) // If this fails, the consumer expires through inactivity.
 	return c.CachedInfo(), nil

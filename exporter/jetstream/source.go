@@ -18,10 +18,9 @@ import (
 )
 
 const (
-	closeTimeout  = 2 * time.Second // how long Close waits for the server
-	maxBatch      = 512             // maximum number of messages that Next returns
-	maxBatchBytes = 1 << 20         // Next ends a batch once it reaches this size, to limit memory use
-	maxNameLen    = 255             // maximum length of a stream name in bytes
+	maxBatch      = 512     // maximum number of messages that Next returns
+	maxBatchBytes = 1 << 20 // Next ends a batch once it reaches this size, to limit memory use
+	maxNameLen    = 255     // maximum length of a stream name in bytes
 )
 
 // Options configures a Source.
@@ -244,7 +243,7 @@ func (s *Source) Close() error {
 	if !s.nc.IsConnected() {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), closeTimeout)
+	ctx, cancel := context.WithTimeout(context.Background(), s.timing.cleanup)
 	defer cancel()
 	err := s.js.DeleteConsumer(ctx, s.opts.Stream, p.consumer)
 	switch {

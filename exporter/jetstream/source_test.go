@@ -25,7 +25,6 @@ func TestAllMessagesAreReadInOrder(t *testing.T) {
 	const n = 3 * pullBatch
 	publish(t, nc, 0, n)
 	r := newReader(t, nc)
-	r.source.timing = longTiming
 	r.readUntil(n)
 	r.requireBodies(0, n)
 	require.Equal(t, 1, r.opened)
@@ -161,28 +160,36 @@ func TestReadLastFollowsStreamAndCleansUp(t *testing.T) {
 	nc := client(t, serve(t))
 	s := create(t, nc)
 	publish(t, nc, 0, 1200)
-	last := func(n uint64, follow time.Duration, f func(string)) {
-		t.Helper()
-		err := ReadLast(t.Context(), nc, Options{Stream: streamName, Subjects: []string{"bot.events.>"}}, n, follow, func(m stream.Message) { f(string(m.Data)) })
-		require.NoError(t, err)
-	}
+	options := Options{Stream: streamName, Subjects: []string{"bot.events.>"}}
+	following, stop := context.WithCancel(t.Context())
+	defer stop()
 	var read []string
-	last(3, time.Second, func(text string) {
-		if read = append(read, text); text == "1199" {
+	require.NoError(t, ReadLast(following, nc, options, 3, testTimeout, func(m stream.Message) {
+		read = append(read, string(m.Data))
+		switch string(m.Data) {
+		case "1199":
 			publish(t, nc, 1200, 1)
+		case "1200":
+			stop()
 		}
-	})
+	}))
 	require.Equal(t, []string{"1197", "1198", "1199", "1200"}, read)
-	n := 0
-	last(5000, 0, func(string) {
-		if n++; n == 1 {
-			assert.NoError(t, s.Purge(t.Context()))
-		}
-	})
-	require.Positive(t, n)
+
+	purged := false
+	proctest.Until(t, "the stream is purged while it is read", func() bool {
+		source := newSource(t, nc)
+		source.timing.heartbeat = time.Second // ReadLast ends if the purged messages do not arrive in time
+		require.NoError(t, source.readLast(t.Context(), 5000, 0, func(stream.Message) {
+			if !purged {
+				purged = true
+				assert.NoError(t, s.Purge(t.Context()))
+			}
+		}))
+		return purged
+	}, nil)
 	_, err := nc.RequestMsg(&nats.Msg{Subject: subject, Header: nats.Header{"Nats-Marker-Reason": {"MaxAge"}}}, testTimeout)
 	require.NoError(t, err)
-	last(10, 0, func(string) { require.Fail(t, "the stream holds only a marker") })
+	require.NoError(t, ReadLast(t.Context(), nc, options, 10, shortTimeout, func(stream.Message) { require.Fail(t, "the stream holds only a marker") }))
 	info, err := s.Info(t.Context())
 	require.NoError(t, err)
 	require.Zero(t, info.State.Consumers)
@@ -201,11 +208,10 @@ func TestLeftoverConsumerIsDeleted(t *testing.T) {
 		nc := connect()
 		source, err := NewSource(nc, Options{Stream: streamName, StaleConsumer: last, OnCreateConsumer: func(name string) { last = name }})
 		require.NoError(t, err)
-		source.timing = longTiming
 		require.EventuallyWithT(t, func(c *assert.CollectT) {
 			_, err := source.Open(t.Context(), stream.Position{})
 			require.NoError(c, err)
-		}, inactiveThreshold/2, pollInterval)
+		}, testTimeout, pollInterval)
 		require.Equal(t, source.pull.consumer, last)
 		source.pull.stop()
 		nc.Close() // like a kill, this leaves the consumer behind
@@ -226,7 +232,6 @@ func TestReopeningLeaksNothing(t *testing.T) {
 	handle := create(t, nc, func(c *jetstream.StreamConfig) { c.MaxConsumers = 1 })
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
-	r.source.timing = longTiming
 	r.readUntil(10)
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()
@@ -246,7 +251,7 @@ func TestReopeningLeaksNothing(t *testing.T) {
 		require.ErrorIs(t, err, context.Canceled)
 		_, err = r.source.Open(t.Context(), other)
 		require.ErrorAs(t, err, new(*stream.Mismatch))
-		require.EventuallyWithT(t, func(c *assert.CollectT) { require.NoError(c, r.open(t.Context())) }, inactiveThreshold/2, pollInterval)
+		require.EventuallyWithT(t, func(c *assert.CollectT) { require.NoError(c, r.open(t.Context())) }, testTimeout, pollInterval)
 	}
 	requireNoLeaks()
 }

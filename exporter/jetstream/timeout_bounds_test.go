@@ -11,7 +11,7 @@ import (
 func TestTimeoutsAreWithinBounds(t *testing.T) {
 	t.Parallel()
 	const second, minute = time.Second, time.Minute
-	d := defaultTiming
+	d := productionTiming
 	for _, c := range []struct {
 		short, long time.Duration
 		why         string
@@ -21,8 +21,8 @@ func TestTimeoutsAreWithinBounds(t *testing.T) {
 		{2 * d.heartbeat, d.silence(), "one heartbeat may be lost"},
 		{d.silence(), d.request, "silence is detected before a request times out"},
 		{d.request, 6 * second, "Open documents this limit"},
-		{d.request + d.expiry, inactiveThreshold, "a consumer outlives its requests"},
-		{inactiveThreshold, minute, "the consumer of a killed process counts against limits"},
+		{d.request + d.expiry, d.inactive, "a consumer outlives its requests"},
+		{d.inactive, minute, "the consumer of a killed process counts against limits"},
 		{second, d.settle, "a leader change takes this long"},
 		{d.settle, d.outage, "a new leader can settle before the client switches servers"},
 		{d.outage, 10 * second, "metrics stop updating during an outage"},
@@ -35,13 +35,13 @@ func TestTimeoutsAreWithinBounds(t *testing.T) {
 		{reconnectWait, second, "messages should not wait long for a reconnect"},
 		{10 * second, pingInterval, "an idle connection should be cheap"},
 		{3 * pingInterval, 2 * minute, "a dead connection is noticed after three pings"},
-		{second, closeTimeout, "deleting a consumer can take this long"},
-		{closeTimeout, 4 * second, "shutdown waits for Close"},
+		{second, d.cleanup, "deleting a consumer can take this long"},
+		{d.cleanup, 4 * second, "shutdown waits for Close"},
 		{3 * second, quorumSilence, "replicas are active every second and may miss one"},
 		{quorumSilence, 10 * second, "a partitioned server is trusted for this long"},
 		{10 * second, originSilence, "origins send heartbeats every few seconds"},
 		{originSilence, minute, "a lagging mirror causes stale metrics"},
-		{originTimeout, 2 * second, "many origins may be queried in turn"},
+		{d.origin, 2 * second, "many origins may be queried in turn"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

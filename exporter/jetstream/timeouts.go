@@ -2,13 +2,18 @@ package jetstream
 
 import "time"
 
-const requestTimeout = 5 * time.Second // timeout for one request or for connecting
+// requestTimeout is the timeout for one request or for connecting. It is a variable because the tests
+// extend it, together with defaultTiming.
+var requestTimeout = 5 * time.Second
 
-// timing holds the timeouts and intervals of a Source, so that tests can override them.
+// timing holds the timeouts and intervals of a Source or a Lease, so that tests can override them.
 type timing struct {
 	request        time.Duration // timeout for one request or for connecting
+	cleanup        time.Duration // timeout for deleting a consumer, which would otherwise expire
+	origin         time.Duration // timeout for requesting information about an upstream stream
 	expiry         time.Duration // lifetime of a pull request on the server
 	heartbeat      time.Duration // heartbeat interval of an idle pull request; at most half of expiry
+	inactive       time.Duration // the server deletes a consumer after this long without pull requests
 	settle         time.Duration // time allowed for replicas to converge after a leader change
 	outage         time.Duration // how long a server may fail requests before the client switches to another server
 	clusterStartup time.Duration // how long to wait for cluster servers that start at the same time as the exporter
@@ -16,7 +21,7 @@ type timing struct {
 
 var defaultTiming = timing{
 	request: requestTimeout, expiry: 10 * time.Second, heartbeat: 2 * time.Second, settle: 4 * time.Second, outage: 5 * time.Second,
-	clusterStartup: 30 * time.Second,
+	clusterStartup: 30 * time.Second, cleanup: 2 * time.Second, origin: time.Second, inactive: 30 * time.Second,
 }
 
 // silence returns how long the server may send nothing before the consumer is considered dead.
