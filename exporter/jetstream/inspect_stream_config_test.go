@@ -295,8 +295,8 @@ func TestOriginBehindItsMirrorIsReported(t *testing.T) {
 	for last, early := range map[uint64]bool{15: false, 20: false, 25: true} {
 		t.Run(fmt.Sprint(last), func(t *testing.T) {
 			now := &leaderInfo{StreamInfo: &jetstream.StreamInfo{Mirror: &jetstream.StreamSourceInfo{Name: streamName}, State: jetstream.StreamState{LastSeq: last}}}
-			problem, queried := newSource(t, nc).inspectOrigin(t.Context(), now, now.Mirror, stream.Position{})
-			require.True(t, queried)
+			problem, err := newSource(t, nc).inspectOrigin(t.Context(), now, now.Mirror, stream.Position{})
+			require.NoError(t, err)
 			require.Equal(t, early, strings.Contains(problem, "has lost its newest messages"), problem)
 		})
 	}
@@ -316,7 +316,8 @@ func TestOriginLagAndSilenceAreReported(t *testing.T) {
 	}
 	r := look()
 	require.EqualValues(t, 7, r.OriginLag)
-	require.Contains(t, reasons(r, "sources"), "(3 not checked)")
+	require.Contains(t, reasons(r, "sources"), "(3 not checked); the exporter cannot check a stream in another account")
+	require.NotContains(t, reasons(r, "sources"), "allow the NATS user")
 	require.Len(t, reasonList(r, "origin"), 1)
 	require.Contains(t, reasons(r, "origin"), "C: ")
 	r = look()

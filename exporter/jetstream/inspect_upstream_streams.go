@@ -4,6 +4,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
+	"strings"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
@@ -28,10 +30,21 @@ const (
 type origin struct {
 	config       *jetstream.StreamConfig // nil until a query succeeds
 	created      time.Time
-	recreated    bool // whether the upstream stream was recreated while this process was running
-	silentChecks int  // consecutive inspections without a recent heartbeat
-	unreachable  bool // whether a query timed out, usually because a permission is missing
+	recreated    bool   // whether the upstream stream was recreated while this process was running
+	problem      string // finding of the last query that was answered; empty if there is none
+	silentChecks int    // consecutive inspections without a recent heartbeat
+	denied       bool   // whether the server reported that the query is not permitted
+	reconnects   uint64 // the connection's reconnect count at the last query
 }
+
+// These errors say why an upstream stream was not checked. They complete a sentence in the advice.
+var (
+	errOriginDenied = errors.New("allow the NATS user to publish to $JS.API.STREAM.INFO for each upstream stream, " +
+		"and restart the exporter")
+	errOriginNoAnswer = errors.New("NATS did not answer in time, so the exporter will try again")
+	errOriginExternal = errors.New("the exporter cannot check a stream in another account or JetStream domain")
+	errTooManyOrigins = fmt.Errorf("the exporter checks at most %d upstream streams", maxOrigins)
+)
 
 // inspectOrigins adds the replication lag and warnings about upstream streams to the report. It
 // does nothing unless the stream copies messages from other streams, as a mirror or through its
@@ -44,15 +57,19 @@ func (s *Source) inspectOrigins(ctx context.Context, current *leaderInfo, at str
 	if len(list) == 0 {
 		return
 	}
-	unqueried := 0
+	unchecked := 0
+	var causes []string
 	for i, o := range list {
 		r.OriginLag = max(r.OriginLag, o.Lag)
-		problem, queried := "", false
+		problem, err := "", errTooManyOrigins
 		if i < maxOrigins {
-			problem, queried = s.inspectOrigin(ctx, current, o, at)
+			problem, err = s.inspectOrigin(ctx, current, o, at)
 		}
-		if !queried {
-			unqueried++
+		if err != nil {
+			unchecked++
+			if !slices.Contains(causes, err.Error()) {
+				causes = append(causes, err.Error())
+			}
 		}
 		if problem != "" {
 			r.Advice = append(r.Advice, stream.Advice{Setting: "origin", Reason: fmt.Sprintf("upstream stream %s: %s", o.Name, problem)})
@@ -67,9 +84,9 @@ func (s *Source) inspectOrigins(ctx context.Context, current *leaderInfo, at str
 	case isFilteredMirror(&current.Config):
 		reason = "the stream is a filtered mirror, so the exporter cannot tell lost messages from messages that the filter excludes"
 	}
-	if unqueried > 0 {
-		reason += fmt.Sprintf("; failed to check whether the upstream streams were recreated (%d not checked); "+
-			"allow the NATS user to publish to $JS.API.STREAM.INFO for each upstream stream", unqueried)
+	if unchecked > 0 {
+		reason += fmt.Sprintf("; failed to check whether the upstream streams were recreated (%d not checked); %s",
+			unchecked, strings.Join(causes, "; "))
 	}
 	r.Advice = append(r.Advice, stream.Advice{Setting: setting, Reason: reason})
 }
@@ -82,10 +99,10 @@ func (s *Source) originConfig(name string) *jetstream.StreamConfig {
 }
 
 // inspectOrigin checks one upstream stream for problems, such as having been deleted or recreated.
-// It returns a description of the problem, or "" if it finds none, and reports whether the upstream
-// stream could be queried.
+// It returns a description of the problem, or "" if it finds none. The error says why the upstream
+// stream could not be queried. The finding of the previous query then still applies.
 func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *jetstream.StreamSourceInfo,
-	at stream.Position) (problem string, queried bool) {
+	at stream.Position) (problem string, err error) {
 	known := s.origins[info.Name]
 	if known == nil {
 		known = &origin{}
@@ -96,37 +113,70 @@ func (s *Source) inspectOrigin(ctx context.Context, current *leaderInfo, info *j
 	} else {
 		known.silentChecks = 0
 	}
-	var upstream *jetstream.StreamInfo
-	var err error
-	if info.External == nil && !known.unreachable { // an upstream stream in another account or domain is not queried
-		ctx, cancel := context.WithTimeout(ctx, s.timing.origin)
-		defer cancel()
-		var handle jetstream.Stream
-		if handle, err = s.js.Stream(ctx, info.Name); err == nil {
-			upstream = handle.CachedInfo()
-		}
-		known.unreachable = errors.Is(err, context.DeadlineExceeded) && ctx.Err() != nil
-	}
-	queried = upstream != nil || errors.Is(err, jetstream.ErrStreamNotFound)
-	if upstream != nil {
-		known.recreated = known.recreated || !known.created.IsZero() && !known.created.Equal(upstream.Created)
-		known.created, known.config = upstream.Created, &upstream.Config
+	upstream, err := s.queryOrigin(ctx, known, info)
+	if err == nil {
+		known.update(current, upstream, at)
 	}
 	switch {
-	case errors.Is(err, jetstream.ErrStreamNotFound):
-		problem = "it no longer exists"
-	case upstream != nil && current.Mirror != nil &&
-		(known.recreated && current.Created.Before(upstream.Created) || predatesOrigin(current, upstream, at)):
-		problem = "it was recreated, so the mirror skips its messages up to the last sequence number copied from the old stream; " +
-			"recreate the mirror too"
-	case upstream != nil && current.Mirror != nil && upstream.State.LastSeq < current.State.LastSeq:
-		problem = "it has lost its newest messages, so the mirror skips new messages that reuse their sequence numbers"
+	case known.problem != "":
+		problem = known.problem
 	case info.Error != nil:
 		problem = info.Error.Error()
 	case known.silentChecks > 1:
 		problem = "it is not responding"
 	}
-	return problem, queried
+	return problem, err
+}
+
+// queryOrigin returns information about an upstream stream, or nil if that stream does not exist.
+func (s *Source) queryOrigin(ctx context.Context, known *origin, info *jetstream.StreamSourceInfo) (*jetstream.StreamInfo, error) {
+	if info.External != nil {
+		return nil, errOriginExternal
+	}
+	// The server logs every forbidden request, so such a request is sent only once per connection.
+	reconnects := s.nc.Stats().Reconnects
+	if known.denied && known.reconnects == reconnects {
+		return nil, errOriginDenied
+	}
+	known.denied, known.reconnects = false, reconnects
+
+	ctx, cancel := context.WithTimeout(ctx, s.timing.origin)
+	defer cancel()
+	before := s.nc.LastError()
+	handle, err := s.js.Stream(ctx, info.Name)
+	switch {
+	case err == nil:
+		return handle.CachedInfo(), nil
+	case errors.Is(err, jetstream.ErrStreamNotFound):
+		return nil, nil
+	case newViolation(s.nc, before, "STREAM.INFO."+info.Name) != nil:
+		known.denied = true
+		return nil, errOriginDenied
+	}
+	return nil, errOriginNoAnswer
+}
+
+// update records the answer to a query, which is nil if the upstream stream does not exist.
+func (o *origin) update(current *leaderInfo, upstream *jetstream.StreamInfo, at stream.Position) {
+	if upstream == nil {
+		o.problem = "it no longer exists"
+		return
+	}
+	if !o.created.IsZero() && !o.created.Equal(upstream.Created) {
+		o.recreated = true
+	}
+	o.created, o.config, o.problem = upstream.Created, &upstream.Config, ""
+	if current.Mirror == nil {
+		return
+	}
+	newerThanMirror := o.recreated && current.Created.Before(upstream.Created)
+	switch {
+	case newerThanMirror || predatesOrigin(current, upstream, at):
+		o.problem = "it was recreated, so the mirror skips its messages up to the last sequence number copied from the old stream; " +
+			"recreate the mirror too"
+	case upstream.State.LastSeq < current.State.LastSeq:
+		o.problem = "it has lost its newest messages, so the mirror skips new messages that reuse their sequence numbers"
+	}
 }
 
 // predatesOrigin reports whether a mirror's upstream stream must have been recreated. A mirror

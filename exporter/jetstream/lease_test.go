@@ -6,7 +6,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
@@ -65,11 +64,7 @@ func TestLeaseExpiresUnlessItsHolderClaimsIt(t *testing.T) {
 
 func TestLeaseIsUnsupportedWithoutPermission(t *testing.T) {
 	testutil.Slow(t)
-	n := serve(t, func(o *server.Options) {
-		denied := &server.SubjectPermission{Deny: []string{"$JS.API.CONSUMER.CREATE.*.lease.>"}}
-		o.Users, o.NoAuthUser = []*server.User{{Username: "bot", Permissions: &server.Permissions{Publish: denied}}}, "bot"
-	})
-	nc := client(t, n)
+	nc := client(t, serveDenying(t, "$JS.API.CONSUMER.CREATE.*.lease.>"))
 	lease := newLease(t, nc, create(t, nc).CachedInfo().Config.Name, "lease", time.Hour)
 	lease.timing.request = shortTimeout
 

@@ -289,7 +289,8 @@ func (o *Options) explain(nc *nats.Conn, err error) error {
 		inbox, o.API.subject("STREAM.INFO." + o.Stream), o.API.subject("CONSUMER.CREATE." + o.Stream),
 		o.API.subject("CONSUMER.MSG.NEXT." + o.Stream),
 	} {
-		if strings.Contains(violation.Error(), `"`+subject) {
+		// Match whole tokens, because the name of another stream may start with this stream's name.
+		if text := violation.Error(); strings.Contains(text, `"`+subject+`"`) || strings.Contains(text, `"`+subject+".") {
 			return fmt.Errorf("the NATS user lacks a required permission: %w", violation)
 		}
 	}
