@@ -265,6 +265,32 @@ func TestAdviseWarnsAboutEachRiskySetting(t *testing.T) {
 	}
 }
 
+func TestSingleServerThatDeclaresSyncGetsNoAdvice(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		replicas int
+		sync     string
+		advised  bool
+	}{
+		"declared":         {1, "always", false},
+		"not declared":     {1, "", true},
+		"another interval": {1, "2m", true},
+		"two replicas":     {2, "always", true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			config := StreamSettings{Name: streamName, Replicas: c.replicas}.Config()
+			config.Metadata = map[string]string{"sync_interval": c.sync}
+			advice, err := Advise(&config, event.DefaultMaxSize)
+			require.NoError(t, err)
+			if !c.advised {
+				require.Empty(t, advice)
+				return
+			}
+			require.Contains(t, reasons(Report{Advice: advice}, "num_replicas"), "nats stream edit EV --metadata=sync_interval=always")
+		})
+	}
+}
+
 // oldServer simulates a NATS server older than 2.12 in strict mode, which rejects the unknown
 // stream setting allow_atomic.
 type oldServer struct{ jetstream.JetStream }

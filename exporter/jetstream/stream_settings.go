@@ -179,6 +179,10 @@ func (l compatClient) CreateStream(ctx context.Context, c jetstream.StreamConfig
 // after a crash.
 var ErrRetention = errors.New("unsupported retention policy")
 
+// DeclaresSync reports whether the stream's metadata says that its server syncs every write to disk.
+// NATS does not tell its clients, so the operator has to.
+func DeclaresSync(c *jetstream.StreamConfig) bool { return c.Metadata["sync_interval"] == "always" }
+
 // Advise returns warnings about risky settings in a stream configuration, given the maximum event
 // size in bytes. The only possible error is ErrRetention.
 func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
@@ -194,8 +198,10 @@ func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
 	}
 	advise(c.Storage != jetstream.FileStorage, "storage", "messages are stored in memory, so they are lost when the NATS server stops; "+
 		"use file storage")
-	advise(c.Replicas < 3, "num_replicas", "the stream has fewer than 3 replicas, so it becomes unavailable if one of its servers fails; "+
-		"use 3 replicas, or set sync_interval: always on a single server")
+	singleSyncingServer := c.Replicas <= 1 && DeclaresSync(c)
+	advise(c.Replicas < clusterReplicas && !singleSyncingServer, "num_replicas",
+		"the stream has fewer than 3 replicas, so a server failure can lose events; use 3 replicas, or set sync_interval: always on a "+
+			"single server and declare it with nats stream edit %s --metadata=sync_interval=always", c.Name)
 	advise(c.PersistMode == jetstream.AsyncPersistMode, "persist_mode",
 		"the NATS server acknowledges messages before they are on disk, regardless of sync_interval; use the default persist mode")
 	advise(c.Discard != jetstream.DiscardOld, "discard", "when the stream is full, it rejects new messages instead of deleting the "+

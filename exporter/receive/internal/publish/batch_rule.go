@@ -130,9 +130,8 @@ func (r *batchRule) apply(c *api.StreamConfig, n int) error {
 	case !c.AllowAtomicPublish:
 		return errNoBatch
 	}
-	// NATS does not tell its clients whether it syncs every write, so the operator has to.
 	minimum := largeBatch
-	if c.Replicas > 1 || c.Metadata["sync_interval"] == "always" || r.nc.ConnectedServerName() == stream.SyncingServerName {
+	if c.Replicas > 1 || jetstream.DeclaresSync(c) || r.nc.ConnectedServerName() == stream.SyncingServerName {
 		minimum = smallBatch
 	}
 	if r.set(minimum); n < minimum {
