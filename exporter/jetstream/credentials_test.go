@@ -219,11 +219,15 @@ func (a *authority) install(t *testing.T, dir string) {
 
 func isNotExist(err error) bool { return errors.Is(err, os.ErrNotExist) }
 
-// The test sets up a NATS operator, an account and users as nsc would, and lets the first user JWT
-// expire.
-func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
-	testutil.Slow(t)
-	t.Parallel()
+// jwtSetup is a NATS operator with one account.
+type jwtSetup struct {
+	config      string                         // server configuration
+	credentials func(expires time.Time) string // returns the credentials file of a new user
+}
+
+// newOperator sets up an operator and an account as nsc would. The function limit sets the account's limits.
+func newOperator(t *testing.T, limit func(*jwt.AccountClaims)) jwtSetup {
+	t.Helper()
 	pair := func(prefix nkeys.PrefixByte) (nkeys.KeyPair, string) {
 		p, err := nkeys.CreatePair(prefix)
 		require.NoError(t, err)
@@ -242,7 +246,7 @@ func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
 	oc := jwt.NewOperatorClaims(operatorPublic)
 	oc.SystemAccount = systemPublic
 	ac := jwt.NewAccountClaims(accountPublic)
-	ac.Limits.JetStreamLimits = jwt.JetStreamLimits{MemoryStorage: -1, DiskStorage: -1, Streams: -1, Consumer: -1}
+	limit(ac)
 	credentials := func(expires time.Time) string {
 		user, public := pair(nkeys.PrefixByteUser)
 		uc := jwt.NewUserClaims(public)
@@ -255,17 +259,27 @@ func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
 		require.NoError(t, err)
 		return string(b)
 	}
-	n, _ := serveWithConfig(t, fmt.Sprintf("operator: %s\nsystem_account: %s\nresolver: MEMORY\nresolver_preload { %s: %s, %s: %s }",
+	config := fmt.Sprintf("operator: %s\nsystem_account: %s\nresolver: MEMORY\nresolver_preload { %s: %s, %s: %s }",
 		encode(oc, operator), systemPublic,
-		systemPublic, encode(jwt.NewAccountClaims(systemPublic), operator), accountPublic, encode(ac, operator)))
-	other := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: writeFile(t, "other.creds", credentials(time.Time{}))})
+		systemPublic, encode(jwt.NewAccountClaims(systemPublic), operator), accountPublic, encode(ac, operator))
+	return jwtSetup{config, credentials}
+}
+
+func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
+	testutil.Slow(t)
+	t.Parallel()
+	o := newOperator(t, func(c *jwt.AccountClaims) {
+		c.Limits.JetStreamLimits = jwt.JetStreamLimits{MemoryStorage: -1, DiskStorage: -1, Streams: -1, Consumer: -1}
+	})
+	n, _ := serveWithConfig(t, o.config)
+	other := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: writeFile(t, "other.creds", o.credentials(time.Time{}))})
 	create(t, other)
 	publish(t, other, 0, 10)
 	// The first JWT expires after 10 s, which leaves enough time to connect with it.
-	file := writeFile(t, "exporter.creds", credentials(time.Now().Add(10*time.Second)))
+	file := writeFile(t, "exporter.creds", o.credentials(time.Now().Add(10*time.Second)))
 	var w watcher
 	nc := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: file, Observer: w.observer()})
-	writeFile(t, file, "\uFEFF"+strings.ReplaceAll(credentials(time.Time{}), "\n", "\r\n"))
+	writeFile(t, file, "\uFEFF"+strings.ReplaceAll(o.credentials(time.Time{}), "\n", "\r\n"))
 	r := newReader(t, nc)
 	r.readUntil(10)
 	require.Eventually(t, func() bool { return w.get().connected == 2 }, testTimeout, pollInterval)

@@ -3,6 +3,7 @@ package jetstream
 import (
 	"cmp"
 	"context"
+	"crypto/rand"
 	"errors"
 	"fmt"
 	"slices"
@@ -86,7 +87,14 @@ func EnsureStream(ctx context.Context, nc *nats.Conn, s StreamSettings) (created
 	}
 	_, err = js.CreateStream(ctx, s.Config())
 	var apiErr *jetstream.APIError
-	for errors.As(err, &apiErr) && s.applyFallback(apiErr.ErrorCode, defaultReplicas) {
+	for errors.As(err, &apiErr) {
+		code := apiErr.ErrorCode
+		if defaultReplicas && s.Replicas > 1 && exceedsAccount(code) && isStandalone(ctx, js, s) {
+			code = codeNotClustered // a standalone server checks the account's limits before it rejects the replicas
+		}
+		if !s.applyFallback(code, defaultReplicas) {
+			break
+		}
 		_, err = js.CreateStream(ctx, s.Config())
 	}
 	switch {
@@ -100,10 +108,37 @@ func EnsureStream(ctx context.Context, nc *nats.Conn, s StreamSettings) (created
 	case errors.As(err, &apiErr) && apiErr.ErrorCode == codeMaxBytesRequired:
 		return false, fmt.Errorf("failed to create stream %s: the NATS account requires a size limit; set --nats.create-max-bytes: %w",
 			s.Name, err)
+	case errors.As(err, &apiErr) && exceedsAccount(apiErr.ErrorCode):
+		return false, fmt.Errorf("failed to create stream %s: NATS has no room for num_replicas=%d and max_bytes=%d; raise the storage "+
+			"limit of the account or server, or create the stream with a lower size limit or fewer replicas: %w",
+			s.Name, s.Replicas, s.Config().MaxBytes, err)
 	case err != nil:
 		return false, fmt.Errorf("failed to create stream %s: %w", s.Name, err)
 	}
 	return true, nil
+}
+
+// exceedsAccount reports whether the error code is about a limit that depends on the number of replicas.
+func exceedsAccount(code jetstream.ErrorCode) bool {
+	return code == codeNoStorage || code == codeNoTier
+}
+
+// isStandalone reports whether the JetStream API is certainly served by a server without a cluster.
+//
+// The connected server's cluster name does not tell, because that server may be a leaf node. So
+// isStandalone requests a tiny replicated stream that no cluster can place, and looks at the reason
+// for the refusal. This needs no permission other than the permission to create the stream.
+func isStandalone(ctx context.Context, js jetstream.JetStream, s StreamSettings) bool {
+	unused := rand.Text()
+	_, err := js.CreateStream(ctx, jetstream.StreamConfig{
+		Name: s.Name, Subjects: []string{unused}, Replicas: clusterReplicas, MaxBytes: 1, Placement: &jetstream.Placement{Tags: []string{unused}},
+	})
+	if errors.Is(err, &jetstream.APIError{ErrorCode: codeNoTier}) {
+		// The account allows no replicated stream at all, so only the connected server can tell.
+		hasJetStream, _ := js.Conn().ConnectedServerJetStream()
+		return s.API == API{} && hasJetStream && js.Conn().ConnectedClusterName() == ""
+	}
+	return errors.Is(err, &jetstream.APIError{ErrorCode: codeNotClustered})
 }
 
 // clusterReplicas is the default number of replicas in a cluster.
@@ -116,6 +151,8 @@ const (
 	codeOtherStream      jetstream.ErrorCode = 10060 // the subject belongs to a different stream than the publisher expects
 	codeOverlap          jetstream.ErrorCode = 10065 // the subjects overlap with another stream
 	codeMaxBytesRequired jetstream.ErrorCode = 10113 // the account sets max_bytes_required
+	codeNoStorage        jetstream.ErrorCode = 10047 // the replicas exceed the storage limit of the account or server
+	codeNoTier           jetstream.ErrorCode = 10120 // the account has tiered limits, but none for this number of replicas
 	codeInvalid          jetstream.ErrorCode = 10025 // the server does not know a setting
 )
 
