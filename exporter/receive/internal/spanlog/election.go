@@ -35,7 +35,7 @@ type election struct {
 
 	held        bool // the last claim succeeded
 	unsupported bool // leases do not work with this server or user
-	warned      bool // a failed claim has been logged
+	warned      bool // the current run of failed claims has been logged
 }
 
 // Run takes part in the election of the active reader until the context ends. The active reader
@@ -115,17 +115,23 @@ func (e *election) claim(ctx context.Context) {
 	err := e.lease.Claim(ctx)
 	e.held, e.unsupported = err == nil, errors.Is(err, jetstream.ErrLeaseUnsupported)
 	switch {
+	case err == nil:
+		e.warned = false
 	case errors.Is(err, jetstream.ErrLeaseHeld):
+		e.warned = false
 		if e.reader != nil {
 			e.host.Log.Info("stopped reading the span stream, because another receiver has taken over", "stream", e.stream.Name)
 			e.stopReading()
 		}
 		return
-	case ctx.Err() != nil, errors.Is(err, api.ErrStreamNotFound), err != nil && !e.Conn.IsConnected():
+	case ctx.Err() != nil, errors.Is(err, api.ErrStreamNotFound), !e.Conn.IsConnected():
 		return
-	case err != nil && !e.warned:
+	case e.unsupported:
+		e.host.Log.Warn("failed to elect one reader of the span stream; this receiver reads it until it restarts, even if another "+
+			"receiver reads it too", "stream", e.stream.Name, "err", err)
+	case !e.warned:
 		e.warned = true
-		e.host.Log.Warn("failed to elect one reader of the span stream; every receiver will read it, which needs more CPU and memory",
+		e.host.Log.Warn("failed to elect one reader of the span stream; this receiver reads it and retries the election",
 			"stream", e.stream.Name, "err", err)
 	}
 	if e.reader == nil {

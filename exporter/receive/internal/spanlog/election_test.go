@@ -3,7 +3,6 @@ package spanlog
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
 	"strings"
 	"sync"
@@ -110,8 +109,7 @@ func TestFailingReaderLetsAnotherReceiverTry(t *testing.T) {
 func TestReceiverReadsIfItCannotCreateTheLease(t *testing.T) {
 	r := receiverWithTurn(t)
 	r.editSpanStream(func(c *api.StreamConfig) { c.ConsumerLimits.InactiveThreshold = leaseTTL / 2 })
-	var log proctest.Output
-	r.store.host.Log = slog.New(slog.NewTextHandler(&log, nil))
+	log := r.captureLog()
 	e := r.join()
 
 	e.step(t.Context())
@@ -119,4 +117,35 @@ func TestReceiverReadsIfItCannotCreateTheLease(t *testing.T) {
 
 	require.True(t, e.Status().Active)
 	require.Equal(t, 1, strings.Count(log.String(), "failed to elect one reader"), log.String())
+}
+
+func TestElectionFailureIsLoggedAgainAfterARecovery(t *testing.T) {
+	for name, standby := range map[string]bool{"as the active reader": false, "as a standby": true} {
+		t.Run(name, func(t *testing.T) {
+			r := receiverWithTurn(t)
+			log := r.captureLog()
+			e := r.join()
+			limitConsumers := func(threshold time.Duration) {
+				r.editSpanStream(func(c *api.StreamConfig) { c.ConsumerLimits.InactiveThreshold = threshold })
+			}
+			// This reader never runs, because its consumer would keep the test from lowering the stream's limit.
+			e.reader, e.stopReader = newSpanReader(r.store), func() {}
+			limitConsumers(leaseTTL / 2)
+			e.step(t.Context())
+
+			limitConsumers(0)
+			if standby {
+				require.NoError(t, r.another().join().lease.Claim(t.Context()))
+			}
+			e.step(t.Context())
+			require.Equal(t, !standby, e.held)
+
+			require.NoError(t, r.JetStream().DeleteConsumer(t.Context(), spanStream, leaseName))
+			limitConsumers(leaseTTL / 2)
+			e.step(t.Context())
+			e.step(t.Context())
+
+			require.Equal(t, 2, strings.Count(log.String(), "this receiver reads it and retries the election"), log.String())
+		})
+	}
 }

@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
@@ -56,6 +57,12 @@ func receiverWithTurn(t *testing.T) *receiver {
 
 // another returns another receiver that uses the same NATS server.
 func (r *receiver) another() *receiver { return newReceiver(r.Broker) }
+
+func (r *receiver) captureLog() *proctest.Output {
+	var log proctest.Output
+	r.store.host.Log = slog.New(slog.NewTextHandler(&log, nil))
+	return &log
+}
 
 func (r *receiver) sendTurn(service string) {
 	r.T.Helper()
