@@ -101,6 +101,8 @@ func TestReceiverCountsChatsOncePermitted(t *testing.T) {
 	before := strings.Count(read(t, opts.LogFile), "Violation")
 	r.Until("chats are taken", func() bool { status, _ := send("/v1/traces", turn(2, true)); return status == http.StatusOK })
 	r.Until("the turn counts", func() bool { return stored() == 7 }) // two agent events and two messages
-	assert.Equal(t, before, strings.Count(read(t, opts.LogFile), "Violation"), read(t, opts.LogFile))
+	natsLog := read(t, opts.LogFile)
+	assert.Equal(t, before+1, strings.Count(natsLog, "Violation"), natsLog)
+	assert.Equal(t, 1, strings.Count(natsLog, `"$JS.API.STREAM.INFO.BOT_EVENTS"`), "the optional permission is tested once")
 	assert.NotContains(t, r.Err.String(), "failed to elect", "the lease must need no further permissions")
 }

@@ -38,6 +38,7 @@ type StreamSettings struct {
 	MaxBytes        int64         // 0 means unlimited
 	MaxEventSize    int           // maximum event size in bytes; raised to 64 KiB if smaller
 	DuplicateWindow time.Duration // how long the server deduplicates by Nats-Msg-Id; defaults to 2 minutes
+	Metadata        map[string]string
 
 	// Fallbacks in case the server rejects the settings above.
 	FallbackMaxBytes int64    // used as MaxBytes if the account requires a size limit; 0 means no fallback
@@ -188,6 +189,7 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 		MaxMsgSize:  stream.MaxMsgSize(s.MaxEventSize),
 		Replicas:    cmp.Or(s.Replicas, 1),
 		Duplicates:  cmp.Or(s.DuplicateWindow, DefaultDuplicateWindow),
+		Metadata:    s.Metadata,
 		DenyDelete:  true,
 		DenyPurge:   true,
 		AllowDirect: true,
@@ -237,8 +239,8 @@ func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
 		"use file storage")
 	singleSyncingServer := c.Replicas <= 1 && DeclaresSync(c)
 	advise(c.Replicas < clusterReplicas && !singleSyncingServer, "num_replicas",
-		"the stream has fewer than 3 replicas, so a server failure can lose events; use 3 replicas, or set sync_interval: always on a "+
-			"single server and declare it with nats stream edit %s --metadata=sync_interval=always", c.Name)
+		"the stream has fewer than 3 replicas, so a server failure can interrupt it or lose events; use 3 replicas, or set "+
+			"sync_interval: always on a single server and declare it with nats stream edit %s --metadata=sync_interval=always", c.Name)
 	advise(c.PersistMode == jetstream.AsyncPersistMode, "persist_mode",
 		"the NATS server acknowledges messages before they are on disk, regardless of sync_interval; use the default persist mode")
 	advise(c.Discard != jetstream.DiscardOld, "discard", "when the stream is full, it rejects new messages instead of deleting the "+

@@ -147,6 +147,7 @@ func (s *Store) createStream(ctx context.Context) error {
 	if err := s.API.CheckPermission(ctx, s.Conn, "STREAM.CREATE."+s.stream.Name); err != nil {
 		return err
 	}
+	s.chooseRetention(ctx)
 	if s.creator == nil {
 		source, err := jetstream.NewSource(s.Conn, jetstream.Options{API: s.API, Stream: s.stream.Name, Create: &s.stream, Logger: s.host.Log,
 			Failed: s.Failed})

@@ -54,8 +54,11 @@ type spanReader struct {
 	lastReadAt  time.Time // when the last message was processed
 	lastTickAt  time.Time // when tick was last called; zero if a message has arrived since
 	behindSince time.Time // when the reader first noticed undelivered messages; zero if there are none
+	drained     bool      // the last check found no undelivered messages, and none has arrived since
 
-	waitsReportedAt time.Time
+	waitsReportedAt    time.Time
+	retentionCheckedAt time.Time
+	advisedRetention   time.Duration // the retention that the last warning recommended
 
 	failingSince atomic.Pointer[time.Time] // nil while the reader works
 }
@@ -147,6 +150,7 @@ func (r *spanReader) follow(ctx context.Context) error {
 		}
 		r.failingSince.Store(nil)
 		r.reportWaits()
+		r.checkRetention(ctx)
 	}
 }
 
@@ -187,6 +191,7 @@ func (r *spanReader) open(ctx context.Context) error {
 		}
 	}
 	r.position.Created, r.position.Stream, r.behindSince = info.Created, info.Name, time.Time{}
+	r.drained = false
 	return nil
 }
 
@@ -231,6 +236,7 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 			err = r.writeMark(ctx)
 		}
 		behind = info.Pending > 0
+		r.drained = err == nil && !behind
 	}
 	switch {
 	case !behind:
@@ -265,6 +271,7 @@ func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
 
 // process feeds messages to the assembler and stores the events of the turns that they complete.
 func (r *spanReader) process(ctx context.Context, messages []stream.Message) error {
+	r.drained = false
 	var out output
 	for i := range messages {
 		m := &messages[i]

@@ -28,14 +28,9 @@ type Config struct {
 	MaxPast, MaxFuture time.Duration
 }
 
-const (
-	// spanRetention is the span stream's retention period. It covers a weekend with all receivers
-	// down.
-	spanRetention = 72 * time.Hour
-	// spanStreamBytes is the span stream's size limit. It applies only if the NATS account requires
-	// a limit, because NATS reserves the space.
-	spanStreamBytes = 256 << 20
-)
+// spanStreamBytes is the span stream's size limit. It applies only if the NATS account requires a
+// limit, because NATS reserves the space.
+const spanStreamBytes = 256 << 20
 
 // Store writes spans to the span stream with Append, and turns them into events with Run.
 type Store struct {
@@ -49,6 +44,8 @@ type Store struct {
 	subjectPrefix atomic.Pointer[string] // nil until the span stream is known to exist
 	appended      chan struct{}          // tells Run that the span stream exists, because Append has stored spans
 
+	eventStreamDenied atomic.Bool // the NATS user may not read the event stream's configuration
+
 	// These fields are the source of the Status.
 	active              atomic.Bool
 	progress            atomic.Pointer[progress] // nil until the first measurement
@@ -57,6 +54,7 @@ type Store struct {
 
 // New returns a Store. It does not contact NATS.
 func New(c Config, host Host) *Store {
+	c.EventStream = cmp.Or(c.EventStream, "BOT_EVENTS")
 	// List the possible subjects of the span stream, best first. For events on bot.events.>, these
 	// are bot.events_spans.> and, in case another stream already captures that subject,
 	// bot_spans.>.
@@ -67,8 +65,8 @@ func New(c Config, host Host) *Store {
 	return &Store{
 		Config: c, host: host, creating: make(chan struct{}, 1), appended: make(chan struct{}, 1),
 		stream: jetstream.StreamSettings{
-			API: c.API, Name: cmp.Or(c.EventStream, "BOT_EVENTS") + "_SPANS", Subjects: subjects[:1], FallbackSubjects: subjects[1:],
-			MaxAge: spanRetention, FallbackMaxBytes: spanStreamBytes, Description: "spans of chats, for receivers",
+			API: c.API, Name: c.EventStream + "_SPANS", Subjects: subjects[:1], FallbackSubjects: subjects[1:],
+			FallbackMaxBytes: spanStreamBytes, Description: "spans of chats, for receivers",
 		},
 	}
 }
