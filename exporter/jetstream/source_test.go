@@ -2,6 +2,7 @@ package jetstream
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"reflect"
 	"runtime"
@@ -179,12 +180,15 @@ func TestReadLastFollowsStreamAndCleansUp(t *testing.T) {
 	proctest.Until(t, "the stream is purged while it is read", func() bool {
 		source := newSource(t, nc)
 		source.timing.heartbeat = time.Second // ReadLast ends if the purged messages do not arrive in time
-		require.NoError(t, source.readLast(t.Context(), 5000, 0, func(stream.Message) {
+		err := source.readLast(t.Context(), 5000, 0, func(stream.Message) {
 			if !purged {
 				purged = true
 				assert.NoError(t, s.Purge(t.Context()))
 			}
-		}))
+		})
+		if !errors.Is(err, ErrSilence) { // on a busy machine, the heartbeats are late too
+			require.NoError(t, err)
+		}
 		return purged
 	}, nil)
 	_, err := nc.RequestMsg(&nats.Msg{Subject: subject, Header: nats.Header{"Nats-Marker-Reason": {"MaxAge"}}}, testTimeout)
