@@ -10,7 +10,7 @@ require (
 	github.com/chromedp/chromedp v0.24.8 // tests: drives Chromium on the report page
 	github.com/cloudevents/sdk-go/protocol/nats_jetstream/v2 v2.16.2 // tests: events that the CloudEvents SDK publishes to JetStream
 	github.com/cloudevents/sdk-go/v2 v2.16.2 // tests: interoperability with the CloudEvents SDK
-	github.com/coreos/go-systemd/v22 v22.7.0 // readiness and watchdog notifications for systemd
+	github.com/coreos/go-systemd/v22 v22.7.0 // socket activation, and readiness and watchdog notifications for systemd
 	github.com/dchest/siphash v1.2.3 // keyed hashes that pseudonymize user IDs
 	github.com/go-json-experiment/json v0.0.0-20260820222146-c27c302e5fc3 // strict JSON decoding that rejects duplicate keys and invalid UTF-8
 	github.com/google/go-cmp v0.7.0 // tests: diffs of golden files
@@ -40,7 +40,6 @@ require (
 	golang.org/x/sys v0.49.0 // tests: network namespaces and terminals
 	golang.org/x/text v0.43.0 // UTF-16 files, and Unicode normalization of user IDs to erase
 	golang.org/x/tools v0.51.0 // tests: txtar archives
-	google.golang.org/genproto/googleapis/rpc v0.0.0-20260825221802-da73d73af1c5 // tests: the error details of gRPC calls
 	google.golang.org/grpc v1.83.2 // tests: a client for OTLP over gRPC
 	google.golang.org/protobuf v1.36.12 // the protobuf exposition format and OTLP
 	pgregory.net/rapid v1.3.0 // tests: property-based testing
@@ -98,6 +97,7 @@ require (
 	golang.org/x/oauth2 v0.37.0 // indirect
 	golang.org/x/term v0.47.0 // indirect
 	golang.org/x/time v0.16.0 // indirect
+	google.golang.org/genproto/googleapis/rpc v0.0.0-20260825221802-da73d73af1c5 // indirect
 	gopkg.in/inf.v0 v0.9.1 // indirect
 	k8s.io/apimachinery v0.37.0 // indirect
 	k8s.io/client-go v0.37.0 // indirect

@@ -2,7 +2,6 @@ package receive
 
 import (
 	"context"
-	"encoding/base64"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -21,8 +20,12 @@ import (
 const (
 	grpcContentType = "application/grpc"
 
-	grpcTracesMethod  = "/opentelemetry.proto.collector.trace.v1.TraceService/Export"
-	grpcLogsMethod    = "/opentelemetry.proto.collector.logs.v1.LogsService/Export"
+	grpcTracesService = "opentelemetry.proto.collector.trace.v1.TraceService"
+	grpcLogsService   = "opentelemetry.proto.collector.logs.v1.LogsService"
+
+	grpcHealthMethod  = "/grpc.health.v1.Health/Check"
+	grpcTracesMethod  = "/" + grpcTracesService + "/Export"
+	grpcLogsMethod    = "/" + grpcLogsService + "/Export"
 	grpcMetricsMethod = "/opentelemetry.proto.collector.metrics.v1.MetricsService/Export"
 
 	// grpcPrefixSize is the size of a message's prefix, which has one byte for the compression flag and
@@ -126,6 +129,7 @@ const (
 	grpcOK                grpcCode = 0
 	grpcInvalidArgument   grpcCode = 3
 	grpcDeadlineExceeded  grpcCode = 4
+	grpcNotFound          grpcCode = 5
 	grpcPermissionDenied  grpcCode = 7
 	grpcResourceExhausted grpcCode = 8
 	grpcUnimplemented     grpcCode = 12
@@ -135,7 +139,7 @@ const (
 )
 
 var grpcCodeNames = map[grpcCode]string{
-	grpcOK: "OK", grpcInvalidArgument: "INVALID_ARGUMENT", grpcDeadlineExceeded: "DEADLINE_EXCEEDED",
+	grpcOK: "OK", grpcInvalidArgument: "INVALID_ARGUMENT", grpcDeadlineExceeded: "DEADLINE_EXCEEDED", grpcNotFound: "NOT_FOUND",
 	grpcPermissionDenied: "PERMISSION_DENIED", grpcResourceExhausted: "RESOURCE_EXHAUSTED", grpcUnimplemented: "UNIMPLEMENTED",
 	grpcInternal: "INTERNAL", grpcUnavailable: "UNAVAILABLE", grpcUnauthenticated: "UNAUTHENTICATED",
 }
@@ -156,8 +160,8 @@ func grpcCodeOf(status int) grpcCode {
 		return grpcUnimplemented
 	case http.StatusRequestEntityTooLarge:
 		return grpcResourceExhausted // not retryable, because it comes without RetryInfo
-	case http.StatusServiceUnavailable:
-		return grpcUnavailable
+	case http.StatusServiceUnavailable, http.StatusTooManyRequests:
+		return grpcUnavailable // senders would retry RESOURCE_EXHAUSTED only with RetryInfo
 	default:
 		return grpcInternal
 	}
@@ -183,30 +187,15 @@ func writeGRPCResponse(w http.ResponseWriter, message []byte) {
 const maxGRPCErrorText = 1 << 10
 
 // writeGRPCError ends a call with an error. It sends the status in the headers, which gRPC calls a
-// Trailers-Only response, because the Java SDK decides from the headers whether to retry.
+// Trailers-Only response, because the Java SDK decides from the headers whether to retry. It sends no
+// RetryInfo, for the reason given at retryAfter.
 func writeGRPCError(w http.ResponseWriter, code grpcCode, text string) {
 	text = strings.ToValidUTF8(text[:min(len(text), maxGRPCErrorText)], "")
 	h := w.Header()
 	setGRPCHeaders(h)
 	h.Set("Grpc-Status", strconv.Itoa(int(code)))
 	h.Set("Grpc-Message", percentEncode(text))
-	if code == grpcUnavailable {
-		// This is a google.rpc.RetryInfo. Its field 1 is a Duration, which has the seconds in field 1.
-		retryInfo := appendBytesField(nil, 1, appendVarintField(nil, 1, retryAfterSeconds))
-		h.Set("Grpc-Status-Details-Bin", base64.RawStdEncoding.EncodeToString(statusWithRetryInfo(code, text, retryInfo)))
-		h.Set("Google.rpc.retryinfo-Bin", base64.RawStdEncoding.EncodeToString(retryInfo)) // the Python SDK reads only this header
-	}
 	w.WriteHeader(http.StatusOK)
-}
-
-// statusWithRetryInfo returns a google.rpc.Status. Its fields are the code, the message and the details.
-// A detail is a google.protobuf.Any, whose fields are a type URL and a value.
-func statusWithRetryInfo(code grpcCode, text string, retryInfo []byte) []byte {
-	detail := appendBytesField(nil, 1, []byte("type.googleapis.com/google.rpc.RetryInfo"))
-	detail = appendBytesField(detail, 2, retryInfo)
-	status := appendVarintField(nil, 1, uint64(code))
-	status = appendBytesField(status, 2, []byte(text))
-	return appendBytesField(status, 3, detail)
 }
 
 // percentEncode escapes a text for the grpc-message header. Unlike URL encoding, it keeps spaces and

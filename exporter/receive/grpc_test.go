@@ -29,7 +29,6 @@ import (
 	logs "go.opentelemetry.io/proto/otlp/logs/v1"
 	resource "go.opentelemetry.io/proto/otlp/resource/v1"
 	"golang.org/x/crypto/bcrypt"
-	"google.golang.org/genproto/googleapis/rpc/errdetails"
 	"google.golang.org/grpc"
 	"google.golang.org/grpc/codes"
 	"google.golang.org/grpc/credentials"
@@ -68,7 +67,8 @@ func (r *receiver) listen(webConfig string) string {
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(r.T, err)
 	server, done := web.NewServer(r.Handler, r.config.Log), make(chan error, 1)
-	go func() { done <- toolkit.Serve(l, server, &toolkit.FlagConfig{WebConfigFile: &webConfig}, r.config.Log) }()
+	flags := &toolkit.FlagConfig{WebConfigFile: &webConfig}
+	go func() { done <- toolkit.Serve(web.DetectTLS(l), server, flags, r.config.Log) }()
 	r.T.Cleanup(func() {
 		assert.NoError(r.T, server.Shutdown(context.Background()))
 		assert.ErrorIs(r.T, <-done, http.ErrServerClosed)
@@ -172,7 +172,7 @@ func TestGRPCPermanentErrorsHaveNoRetryInfo(t *testing.T) {
 		"expands too much":    {grpcTracesMethod, large, "zstd", codes.ResourceExhausted, "OTEL_BSP_MAX_EXPORT_BATCH_SIZE", "too_large"},
 		"unknown compression": {grpcTracesMethod, small, "lz4", codes.Unimplemented, `unsupported grpc-encoding "lz4"`, "malformed"},
 		"metrics":             {grpcMetricsMethod, "", "", codes.Unimplemented, "OTEL_METRICS_EXPORTER=none", "not_found"},
-		"other service":       {"/grpc.health.v1.Health/Check", "", "", codes.Unimplemented, "unknown gRPC method", "not_found"},
+		"other service":       {"/jaeger.api_v2.CollectorService/PostSpans", "", "", codes.Unimplemented, "unknown gRPC method", "not_found"},
 		"endpoint with path":  {"/v1/traces" + grpcTracesMethod, small, "", codes.Unimplemented, "remove the path", "not_found"},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -200,11 +200,8 @@ func TestGRPCSenderIsToldToRetryUntilJetStreamStoresTheEvents(t *testing.T) {
 	s := client.export(t.Context(), spanMessage(t, 0), grpc.Trailer(&trailer))
 	require.Equal(t, codes.Unavailable, s.Code())
 	require.Contains(t, s.Message(), "maximum messages exceeded")
-	require.Len(t, s.Details(), 1)
-	require.Equal(t, 2*time.Second, s.Details()[0].(*errdetails.RetryInfo).GetRetryDelay().AsDuration())
-	var forPython errdetails.RetryInfo
-	require.NoError(t, proto.Unmarshal([]byte(trailer.Get("google.rpc.retryinfo-bin")[0]), &forPython))
-	require.Equal(t, 2*time.Second, forPython.GetRetryDelay().AsDuration())
+	require.Empty(t, s.Details(), "a RetryInfo would replace the sender's backoff")
+	require.Empty(t, trailer.Get("google.rpc.retryinfo-bin"), "the Python SDK reads RetryInfo from this header")
 
 	r.EditStream(func(c *jetstream.StreamConfig) { c.MaxMsgs = 10 })
 	require.NoError(t, client.export(t.Context(), spanMessage(t, 0)).Err())
@@ -283,6 +280,7 @@ func TestGRPCFollowsTheWebConfiguration(t *testing.T) {
 			s := dialGRPC(t, r.listen(path), c.transport).export(ctx, spanMessage(t, 0))
 			require.Equal(t, c.want, s.Code(), s.Message())
 			require.Equal(t, c.want == codes.OK, len(r.Stored()) == 1)
+			require.Zero(t, r.refused(unexpectedTLS))
 		})
 	}
 }

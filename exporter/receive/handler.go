@@ -55,6 +55,8 @@ type Config struct {
 	Log     *slog.Logger
 	Metrics prometheus.Registerer // where to register the metrics; if nil, the Receiver serves them at /metrics
 
+	Stopping <-chan struct{} // closed when shutdown begins, from which time the Receiver is not ready; may be nil
+
 	Chats        ChatConfig
 	Attributes   traces.AttributeNames // the user's own names for span attributes
 	MaxOTLPBytes int64                 // maximum size of a decompressed OTLP request in bytes; DefaultMaxOTLPBytes if 0
@@ -67,7 +69,8 @@ const DefaultMaxOTLPBytes = 64 << 20
 type server struct {
 	Config
 	publisher              *publish.Publisher
-	tokens                 *tokenFile // nil if no token is required
+	tokens                 *tokenFile     // nil if no token is required
+	public, protected      *http.ServeMux // the routes that require no token, and the others
 	dedup                  traces.Deduplicator
 	spans                  *spanlog.Store
 	decoders               sync.Pool     // pool of *event.Decoder
@@ -136,10 +139,6 @@ func (r *Receiver) Run(ctx context.Context) {
 	<-ctx.Done()
 }
 
-// CountConfigError implements web.ConfigErrorCounter. It counts a request that failed because the web server's
-// own certificate or settings are invalid.
-func (r *Receiver) CountConfigError() { r.server.rejected.WithLabelValues(notStored).Inc() }
-
 // New returns a Receiver that publishes through nc. The caller remains responsible for closing the
 // NATS connections.
 func New(nc *nats.Conn, c Config) (*Receiver, error) {
@@ -172,8 +171,10 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 		}
 	}
 	public, protected := http.NewServeMux(), http.NewServeMux()
+	s.public, s.protected = public, protected
 	public.HandleFunc("GET /-/healthy", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "healthy") })
 	public.HandleFunc("GET /-/ready", s.ready)
+	public.HandleFunc("POST "+grpcHealthMethod, s.checkGRPCHealth)
 	public.HandleFunc("OPTIONS /{$}", webhookHandshake)
 	public.Handle("/", s.requireToken(protected))
 	s.registerMetrics(c.Metrics, protected)
@@ -192,7 +193,14 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	protected.HandleFunc("POST "+grpcTracesMethod, s.grpcHandler(otlp["traces"]))
 	protected.HandleFunc("POST "+grpcLogsMethod, s.grpcHandler(otlp["logs"]))
 	protected.HandleFunc("/", s.routeLangfuse(public, protected))
-	return &Receiver{s.rejectCrossOrigin(collapseSlashes(public)), s}, nil
+	return &Receiver{collapseSlashes(http.HandlerFunc(s.route)), s}, nil
+}
+
+// route passes a request to its handler.
+func (s *server) route(w http.ResponseWriter, r *http.Request) {
+	if !s.rejectBeforeAuth(w, r) {
+		s.public.ServeHTTP(w, r)
+	}
 }
 
 // registerMetrics creates and registers the receiver's metrics. If registerer is nil, it serves

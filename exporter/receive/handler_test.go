@@ -91,7 +91,7 @@ func TestBadRequestsAreRejectedWithAdviceAndCounted(t *testing.T) {
 // invalid. The failure is counted with the reason not_stored, because an alert watches that reason.
 func TestUnreachedCountsAsNotStored(t *testing.T) {
 	r := newReceiver(t, Config{})
-	h, ok := r.Handler.(web.ConfigErrorCounter)
+	h, ok := r.Handler.(web.RejectionHandler)
 	require.True(t, ok)
 	h.CountConfigError()
 	require.Contains(t, r.do(http.MethodGet, "/metrics", "").Body.String(), `bot_exporter_receive_refused_total{reason="not_stored"} 1`+"\n")

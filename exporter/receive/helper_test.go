@@ -10,10 +10,12 @@ import (
 	"sync"
 	"testing"
 
+	dto "github.com/prometheus/client_model/go"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 	"golang.org/x/tools/txtar"
 
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
@@ -108,4 +110,25 @@ func firstFile(t testing.TB, path string) string {
 
 func (r *receiver) metric(name string, labels ...string) float64 {
 	return proctest.Value(r.do(http.MethodGet, "/metrics", "").Body.String(), name, labels...)
+}
+
+// refused returns the number of rejected requests with any of the reasons, even if /metrics requires a token.
+func (r *receiver) refused(reasons ...string) (sum int) {
+	r.T.Helper()
+	for _, reason := range reasons {
+		var m dto.Metric
+		require.NoError(r.T, r.Handler.(*Receiver).server.rejected.WithLabelValues(reason).Write(&m))
+		sum += int(m.GetCounter().GetValue())
+	}
+	return sum
+}
+
+// refusedInTotal returns the number of rejected requests.
+func (r *receiver) refusedInTotal() int { return r.refused(self.ReceiverRejected.Labels[0].Values...) }
+
+// recordLog returns what the receiver logs from now on.
+func (r *receiver) recordLog() *proctest.Output {
+	log := &proctest.Output{}
+	r.Handler.(*Receiver).server.Log = slog.New(slog.NewTextHandler(log, nil))
+	return log
 }

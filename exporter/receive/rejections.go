@@ -17,18 +17,17 @@ import (
 // These values of the "reason" label describe failures of a whole request. Package event defines
 // the reasons for invalid events.
 const (
-	notStored    = "not_stored"
-	notFound     = "not_found"
-	unauthorized = "unauthorized"
-	crossOrigin  = "cross_origin"
+	notStored     = "not_stored"
+	notFound      = "not_found"
+	unauthorized  = "unauthorized"
+	crossOrigin   = "cross_origin"
+	rateLimited   = "rate_limited"
+	unexpectedTLS = "unexpected_tls"
 )
 
-// retryAfterSeconds is how long a sender should wait before it retries. It is short so that an
-// OpenTelemetry exporter, which gives up after 10 s, can still succeed after a NATS restart.
-const retryAfterSeconds = 2
-
-// retryAfter is the value of the Retry-After header.
-var retryAfter = strconv.Itoa(retryAfterSeconds)
+// retryAfter is the value of the Retry-After header, in seconds. OTLP senders do not get it, because
+// a delay from the server replaces their exponential backoff, so they would use up their retries sooner.
+const retryAfter = "2"
 
 // rejection is an error that determines the HTTP response to a failed request. Unless events is
 // set, the text is also logged, so it must not quote the request's body. Use malformed for a text
@@ -115,14 +114,16 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, err error) {
 	}
 	s.rejected.WithLabelValues(rej.reason).Inc()
 	s.deadLetter(rej)
+	writeRejection(w, r, rej, code)
+}
+
+// writeRejection writes an error response in the request's protocol. The code applies only to gRPC.
+func writeRejection(w http.ResponseWriter, r *http.Request, rej rejection, code grpcCode) {
 	if isGRPC(r) {
 		writeGRPCError(w, code, rej.text)
 		return
 	}
-	switch rej.status {
-	case http.StatusServiceUnavailable:
-		w.Header().Set("Retry-After", retryAfter)
-	case http.StatusUnsupportedMediaType:
+	if rej.status == http.StatusUnsupportedMediaType {
 		w.Header().Set("Accept-Encoding", acceptedEncodings)
 	}
 	if isOTLP(r) {
@@ -131,17 +132,10 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, err error) {
 		_, _ = w.Write(encodeStatus(r, rej.text))
 		return
 	}
+	if rej.status == http.StatusServiceUnavailable {
+		w.Header().Set("Retry-After", retryAfter)
+	}
 	http.Error(w, rej.text, rej.status)
-}
-
-// rejectCrossOrigin wraps next so that a web page cannot make a browser send events.
-func (s *server) rejectCrossOrigin(next http.Handler) http.Handler {
-	protection := http.NewCrossOriginProtection()
-	protection.SetDenyHandler(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		s.reject(w, r, rejection{status: http.StatusForbidden, reason: crossOrigin,
-			text: "cross-origin requests from browsers are not allowed; send events and traces from your backend"})
-	}))
-	return protection.Handler(next)
 }
 
 // unknownPath responds with 404 and lists the correct paths.
@@ -151,8 +145,8 @@ func (s *server) unknownPath(w http.ResponseWriter, r *http.Request) {
 	case strings.HasSuffix(r.URL.Path, "/v1/metrics"), r.URL.Path == grpcMetricsMethod:
 		text = traces.Misrouted("resourceMetrics").Error()
 	case isGRPC(r):
-		text = "unknown gRPC method: the receiver implements only Export of the OTLP trace and logs services; if the endpoint " +
-			"has a path, remove the path"
+		text = "unknown gRPC method: the receiver implements only health checks and Export of the OTLP trace and logs services; " +
+			"if the endpoint has a path, remove the path"
 	case isOTLP(r):
 		text += ". OpenTelemetry SDKs append /v1/traces to OTEL_EXPORTER_OTLP_ENDPOINT, but use " +
 			"OTEL_EXPORTER_OTLP_TRACES_ENDPOINT unchanged"

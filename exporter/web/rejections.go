@@ -2,16 +2,21 @@ package web
 
 import (
 	"crypto/tls"
-	"io"
 	"log/slog"
 	"net/http"
 )
 
-// ConfigErrorCounter is implemented by handlers that count the requests and connections that fail
-// because the server's own certificate or web configuration is invalid.
-type ConfigErrorCounter interface {
-	// CountConfigError counts one request or connection that did not reach the handler.
+// RejectionHandler is implemented by a handler that accounts for the requests and connections that
+// fail before they reach it. The receiver is such a handler.
+type RejectionHandler interface {
+	// RejectRequest responds to a request in place of exporter-toolkit, which rejected it with the
+	// given status: 401 for a wrong password, 429 for the rate limit, or 500 for an invalid web
+	// configuration file.
+	RejectRequest(w http.ResponseWriter, r *http.Request, status int)
+	// CountConfigError counts a connection that failed because the server's TLS files are invalid.
 	CountConfigError()
+	// CountUnexpectedTLS counts a connection that started a TLS handshake with a server without TLS.
+	CountUnexpectedTLS()
 }
 
 // errorLog receives the HTTP server's error log and chooses a level for each entry. Most entries
@@ -44,53 +49,41 @@ func (l errorLog) tlsConfigError() error {
 	return err
 }
 
-// retryAfter is the value of the Retry-After header, in seconds.
-const retryAfter = "2"
-
-// interceptConfigErrors turns exporter-toolkit's 500 responses into 503 with Retry-After. The
-// toolkit rereads the web configuration for every request and responds with 500 while the file is
-// invalid. OpenTelemetry exporters retry after a 503, but drop their data after a 500.
-func interceptConfigErrors(toolkit http.Handler, onConfigError func()) http.Handler {
+// interceptRejections lets h respond to the requests that exporter-toolkit's handler rejects. The
+// toolkit has no hook for that, so its response is recorded instead of sent.
+func interceptRejections(toolkit http.Handler, h RejectionHandler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		toolkit.ServeHTTP(&configErrorWriter{ResponseWriter: w, onConfigError: onConfigError}, r)
+		recorder := &rejectionRecorder{ResponseWriter: unwrapRecorder(w)}
+		toolkit.ServeHTTP(recorder, r)
+		if recorder.status != 0 {
+			h.RejectRequest(recorder.ResponseWriter, r, recorder.status)
+		}
 	})
 }
 
-// endInterception keeps the application's own 500 responses from being turned into 503 by
-// interceptConfigErrors. It does so by passing the original, unwrapped ResponseWriter to h.
+// endInterception passes the original ResponseWriter to h, so that interceptRejections does not
+// mistake a response of h for a rejection by the toolkit.
 func endInterception(h http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if e, ok := w.(*configErrorWriter); ok {
-			w = e.ResponseWriter
-		}
-		h.ServeHTTP(w, r)
+		h.ServeHTTP(unwrapRecorder(w), r)
 	})
 }
 
-// configErrorWriter is the ResponseWriter that exporter-toolkit's handler writes to. It replaces a
-// 500 response with a 503.
-type configErrorWriter struct {
+// rejectionRecorder is the ResponseWriter that exporter-toolkit's handler writes to. It records the
+// status, discards the body, and keeps the headers, such as WWW-Authenticate.
+type rejectionRecorder struct {
 	http.ResponseWriter
-	onConfigError func()
-	replaced      bool
+	status int
 }
 
-func (e *configErrorWriter) WriteHeader(status int) {
-	if status != http.StatusInternalServerError {
-		e.ResponseWriter.WriteHeader(status)
-		return
-	}
-	e.onConfigError()
-	e.replaced = true
-	e.Header().Set("Retry-After", retryAfter)
-	e.ResponseWriter.WriteHeader(http.StatusServiceUnavailable)
-	_, _ = io.WriteString(e.ResponseWriter, "the server's web configuration file is invalid; "+
-		"see the server's log, and retry the request later\n")
-}
+func (r *rejectionRecorder) WriteHeader(status int) { r.status = status }
 
-func (e *configErrorWriter) Write(text []byte) (int, error) {
-	if e.replaced {
-		return len(text), nil
+func (r *rejectionRecorder) Write(text []byte) (int, error) { return len(text), nil }
+
+// unwrapRecorder returns the ResponseWriter that sends the response to the client.
+func unwrapRecorder(w http.ResponseWriter) http.ResponseWriter {
+	if recorder, ok := w.(*rejectionRecorder); ok {
+		return recorder.ResponseWriter
 	}
-	return e.ResponseWriter.Write(text)
+	return w
 }

@@ -12,6 +12,7 @@ import (
 	"math/big"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -47,13 +48,20 @@ func write(t *testing.T, path, text string) {
 	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 }
 
-// countingHandler implements ConfigErrorCounter.
+// countingHandler implements RejectionHandler.
 type countingHandler struct {
 	http.Handler
 	unreached atomic.Int64
 }
 
 func (c *countingHandler) CountConfigError() { c.unreached.Add(1) }
+
+func (c *countingHandler) CountUnexpectedTLS() { c.unreached.Add(1) }
+
+func (c *countingHandler) RejectRequest(w http.ResponseWriter, _ *http.Request, status int) {
+	c.unreached.Add(1)
+	http.Error(w, "rejected", status)
+}
 
 // serveWithConfig serves h through exporter-toolkit with the given web configuration file.
 func serveWithConfig(t *testing.T, h http.Handler, file string) (address string, log *proctest.Output) {
@@ -64,7 +72,7 @@ func serveWithConfig(t *testing.T, h http.Handler, file string) (address string,
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	require.NoError(t, err)
 	done := make(chan error, 1)
-	go func() { done <- toolkit.Serve(l, server, &toolkit.FlagConfig{WebConfigFile: &file}, logger) }()
+	go func() { done <- toolkit.Serve(DetectTLS(l), server, &toolkit.FlagConfig{WebConfigFile: &file}, logger) }()
 	t.Cleanup(func() {
 		assert.NoError(t, server.Close())
 		assert.ErrorIs(t, <-done, http.ErrServerClosed)
@@ -118,9 +126,7 @@ func TestInvalidCertificateIsLoggedAsError(t *testing.T) {
 	}
 }
 
-// While the web configuration is invalid, clients are told to retry. Other responses, including the
-// handler's own 500, are unchanged.
-func TestInvalidWebConfigReturnsRetryable503(t *testing.T) {
+func TestOnlyTheToolkitsResponsesAreReplaced(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "web.yml")
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	require.NoError(t, err)
@@ -128,25 +134,46 @@ func TestInvalidWebConfigReturnsRetryable503(t *testing.T) {
 	write(t, file, good)
 	h := &countingHandler{Handler: http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { http.Error(w, "its own", http.StatusInternalServerError) })}
 	address, _ := serveWithConfig(t, h, file)
-	ask := func(login string) (int, string, string) {
-		status, header, text := fetch(t, http.MethodGet, "http://"+login+address)
-		return status, header.Get("Retry-After"), text
-	}
 	for _, c := range []struct {
 		text, login string
 		status      int
-		after, body string
+		body        string
 	}{
-		{good, "shop:secret@", http.StatusInternalServerError, "", "its own\n"},
-		{good, "", http.StatusUnauthorized, "", "Unauthorized\n"},
-		{"basic_auth_users: [", "shop:secret@", http.StatusServiceUnavailable, retryAfter, "the server's web configuration file is invalid; see the server's log, and retry the request later\n"},
-		{good, "shop:secret@", http.StatusInternalServerError, "", "its own\n"},
+		{good, "shop:secret@", http.StatusInternalServerError, "its own\n"},
+		{good, "", http.StatusUnauthorized, "rejected\n"},
+		{"basic_auth_users: [", "shop:secret@", http.StatusInternalServerError, "rejected\n"},
+		{good, "shop:secret@", http.StatusInternalServerError, "its own\n"},
 	} {
 		write(t, file, c.text)
-		status, after, body := ask(c.login)
+		status, _, body := fetch(t, http.MethodGet, "http://"+c.login+address)
 		require.Equal(t, c.status, status)
-		require.Equal(t, c.after, after)
 		require.Equal(t, c.body, body)
 	}
+	require.EqualValues(t, 2, h.unreached.Load())
+}
+
+// The toolkit wraps a server's handler once for each listener that it has opened itself.
+func TestNestedInterceptionRejectsARequestOnce(t *testing.T) {
+	h, response := &countingHandler{}, httptest.NewRecorder()
+	nested := interceptRejections(interceptRejections(http.NotFoundHandler(), h), h)
+	nested.ServeHTTP(response, httptest.NewRequestWithContext(t.Context(), http.MethodGet, "/", http.NoBody))
+	require.Equal(t, "rejected\n", response.Body.String())
 	require.EqualValues(t, 1, h.unreached.Load())
+}
+
+func TestTLSDetectionKeepsHalfClose(t *testing.T) {
+	l, err := net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	defer l.Close()
+	client, err := net.Dial("tcp", l.Addr().String())
+	require.NoError(t, err)
+	defer client.Close()
+	conn, err := DetectTLS(l).Accept()
+	require.NoError(t, err)
+	defer conn.Close()
+
+	require.NoError(t, conn.(interface{ CloseWrite() error }).CloseWrite())
+
+	_, err = client.Read(make([]byte, 1))
+	require.ErrorIs(t, err, io.EOF)
 }

@@ -85,8 +85,9 @@ func Handler(e Engine, o Options) http.Handler {
 	return recoverPanics(pointToReceiver(mux, o.Receiver), o.Log)
 }
 
-// NewServer returns a server with timeouts and size limits. If h implements ConfigErrorCounter, as
-// the receiver does, the server also accepts gRPC and must be used with only one listener.
+// NewServer returns a server with timeouts and size limits. If h implements RejectionHandler, as the
+// receiver does, the server also accepts gRPC. It must then be used with only one listener, which should
+// be wrapped with DetectTLS.
 func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 	s := &http.Server{
 		Handler:           h,
@@ -98,14 +99,15 @@ func NewServer(h http.Handler, log *slog.Logger) *http.Server {
 		ConnState:         (&connLimiter{idle: map[net.Conn]time.Time{}}).onStateChange,
 	}
 	onConfigError := func() {}
-	if u, ok := h.(ConfigErrorCounter); ok {
+	if rejections, ok := h.(RejectionHandler); ok {
 		acceptGRPC(s)
-		onConfigError = u.CountConfigError
+		onConfigError = rejections.CountConfigError
+		s.ConnContext = reportUnexpectedTLS(rejections.CountUnexpectedTLS)
 		s.Handler = endInterception(h)
 		// Wrap the handler that exporter-toolkit installs. BaseContext is used as a hook because it
 		// runs after the toolkit has replaced s.Handler, but before the first request.
 		s.BaseContext = func(net.Listener) context.Context {
-			s.Handler = translateErrorsForGRPC(interceptConfigErrors(s.Handler, onConfigError))
+			s.Handler = interceptRejections(s.Handler, rejections)
 			return context.Background()
 		}
 	}

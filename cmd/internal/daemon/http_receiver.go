@@ -14,6 +14,7 @@ import (
 	"syscall"
 	"time"
 
+	"github.com/coreos/go-systemd/v22/activation"
 	"github.com/nats-io/nats.go"
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 	"go.yaml.in/yaml/v3"
@@ -137,7 +138,7 @@ func (r *receiver) listen() error {
 	case err != nil:
 		return err
 	case toolkitSocket && authenticated:
-		return nil // exporter-toolkit opens systemd and vsock sockets itself.
+		return nil // The serve method opens systemd and vsock sockets.
 	case *r.web.WebSystemdSocket:
 		return fmt.Errorf("--web.systemd-socket requires authentication, because other hosts may be able to reach the socket; set %s, or "+
 			"add basic_auth_users to %s", r.tokensFlag, r.configFlag)
@@ -154,6 +155,22 @@ func (r *receiver) listen() error {
 		}
 		r.listeners = append(r.listeners, l)
 	}
+	return nil
+}
+
+// listenOnSystemdSockets takes over the sockets of systemd's socket activation. exporter-toolkit could do
+// that too, but it would not let web.DetectTLS wrap them.
+func (r *receiver) listenOnSystemdSockets() error {
+	listeners, err := activation.Listeners()
+	if err != nil {
+		return err
+	}
+	listeners = slices.DeleteFunc(listeners, func(l net.Listener) bool { return l == nil }) // nil stands for a datagram socket
+	if len(listeners) == 0 {
+		return errors.New("no socket activation file descriptors found; start the receiver from a systemd socket unit, or remove " +
+			"--web.systemd-socket")
+	}
+	r.listeners = listeners
 	return nil
 }
 
@@ -221,6 +238,12 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 		Conversation: cli.SplitNames(r.attributes.Conversation), User: cli.SplitNames(r.attributes.User),
 		Version: cli.SplitNames(r.attributes.Version), Segment: cli.SplitNames(r.attributes.Segment),
 	}
+	c.Stopping = ctx.Done()
+	if r.listeners == nil && *r.web.WebSystemdSocket {
+		if err := r.listenOnSystemdSockets(); err != nil {
+			return err
+		}
+	}
 	handler, err := receive.New(nc, c)
 	if err != nil {
 		return err
@@ -236,7 +259,7 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 	background.Go(func() { handler.Run(ctx) })
 	defer background.Wait()
 	defer stop()
-	if r.listeners == nil {
+	if r.listeners == nil { // exporter-toolkit opens vsock sockets itself.
 		return serveAndDrain(ctx, web.NewServer(lingering, c.Log), func(s *http.Server) error { return toolkit.ListenAndServe(s, r.web, c.Log) })
 	}
 	ended := make(chan error)
@@ -244,7 +267,8 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 	// given.
 	for _, l := range r.listeners {
 		go func() {
-			ended <- serveAndDrain(ctx, web.NewServer(lingering, c.Log), func(s *http.Server) error { return toolkit.Serve(l, s, r.web, c.Log) })
+			serve := func(s *http.Server) error { return toolkit.Serve(web.DetectTLS(l), s, r.web, c.Log) }
+			ended <- serveAndDrain(ctx, web.NewServer(lingering, c.Log), serve)
 		}()
 	}
 	for range r.listeners {

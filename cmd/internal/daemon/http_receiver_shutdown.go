@@ -19,25 +19,24 @@ const (
 )
 
 // lingeringReceiver keeps accepting events after the stop signal, for clients that are still routed
-// to it. Meanwhile, it fails readiness probes.
+// to it. Meanwhile, the receiver fails readiness probes.
 type lingeringReceiver struct {
 	*receive.Receiver
 	stopping context.Context // canceled by the stop signal
-	probed   atomic.Bool     // whether /-/ready was ever requested, which suggests a load balancer
-	requests chan struct{}   // signals each request that arrives after the stop signal
+	probed   atomic.Bool     // whether a readiness probe ever arrived, which suggests a load balancer
+	requests chan struct{}   // signals each request other than a probe that arrives after the stop signal
 }
 
 func (l *lingeringReceiver) ServeHTTP(w http.ResponseWriter, r *http.Request) {
-	ready := r.URL.Path == "/-/ready"
-	if ready {
+	isProbe := receive.IsReadinessProbe(r)
+	if isProbe {
 		l.probed.Store(true)
 	}
-	if l.stopping.Err() != nil {
+	stopping := l.stopping.Err() != nil
+	if stopping {
 		w.Header().Set("Connection", "close") // Make the client reconnect, so that it reaches another receiver.
-		if ready {
-			http.Error(w, "not ready: ending", http.StatusServiceUnavailable)
-			return
-		}
+	}
+	if stopping && !isProbe {
 		select {
 		case l.requests <- struct{}{}:
 		default:
@@ -47,7 +46,7 @@ func (l *lingeringReceiver) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 }
 
 // wait blocks until no request has arrived for lingerTime, but no longer than maxLinger. It returns
-// immediately if /-/ready was never probed, as when the receiver runs in a terminal.
+// immediately if no readiness probe ever arrived, as when the receiver runs in a terminal.
 func (l *lingeringReceiver) wait() {
 	if !l.probed.Load() {
 		return

@@ -13,6 +13,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/alecthomas/kingpin/v2"
 	"github.com/nats-io/nats.go"
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 	"github.com/stretchr/testify/require"
@@ -21,19 +22,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// This test checks how long the HTTP receiver keeps running after the stop signal. If /-/ready was
-// ever requested, a load balancer probably routes to it, so it must accept events until clients
-// stop sending, for at most maxLinger. If /-/ready was never requested, it must stop immediately.
+// This test checks how long the HTTP receiver keeps running after the stop signal. If a readiness probe
+// ever arrived, a load balancer probably routes to it, so it must accept events until clients
+// stop sending, for at most maxLinger. If none arrived, it must stop immediately.
 func TestProbedReceiverLingersAfterTheStopSignal(t *testing.T) {
 	for _, c := range []struct {
-		asked  bool
-		events int // number of events sent after the stop signal, one per second
+		probe  string // path of the readiness probe, if any
+		events int    // number of events sent after the stop signal, one per second
 		waits  time.Duration
 	}{
-		{false, 3, 0},
-		{true, 0, lingerTime},
-		{true, 3, 3*time.Second + lingerTime},
-		{true, 60, maxLinger},
+		{"", 3, 0},
+		{"/-/ready", 0, lingerTime},
+		{"/-/ready", 3, 3*time.Second + lingerTime},
+		{"/-/ready", 60, maxLinger},
+		{"/grpc.health.v1.Health/Check", 3, 3*time.Second + lingerTime},
+		{"/AWS.ALB/healthcheck", 3, 3*time.Second + lingerTime},
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			stopping, end := context.WithCancel(t.Context())
@@ -47,23 +50,24 @@ func TestProbedReceiverLingersAfterTheStopSignal(t *testing.T) {
 				require.Equal(t, connection, response.Header().Get("Connection"))
 			}
 			requireResponse("/", http.StatusAccepted, "")
-			if c.asked {
-				requireResponse("/-/ready", http.StatusAccepted, "")
+			if c.probe != "" {
+				requireResponse(c.probe, http.StatusAccepted, "")
 			}
 			end()
 			go func() {
 				for range c.events {
 					time.Sleep(time.Second)
 					requireResponse("/", http.StatusAccepted, "close")
-					if c.asked {
-						requireResponse("/-/ready", http.StatusServiceUnavailable, "close")
-					}
+				}
+				if c.probe != "" { // A probe must not extend the wait.
+					time.Sleep(time.Second)
+					requireResponse(c.probe, http.StatusAccepted, "close")
 				}
 			}()
 			begin := time.Now()
 			l.wait()
 			require.Equal(t, c.waits, time.Since(begin))
-			time.Sleep(time.Minute) // Let the sender finish.
+			time.Sleep(2 * time.Minute) // Let the sender finish.
 		})
 	}
 }
@@ -81,6 +85,43 @@ func serveWithoutNATS(ctx context.Context, r *receiver, c receive.Config) error 
 type unreachableServer struct{}
 
 func (unreachableServer) InProcessConn() (net.Conn, error) { return nil, net.ErrClosed }
+
+func TestStoppingReceiverFailsHTTPAndGRPCProbes(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		defer time.Sleep(time.Hour) // Let all goroutines exit.
+		none, l := "", make(proctest.Pipes)
+		var r receiver
+		r.addFlags(kingpin.New("", ""), "")
+		r.web, r.listeners = &toolkit.FlagConfig{WebConfigFile: &none}, []net.Listener{l}
+		ctx, stop := context.WithCancel(t.Context())
+		done := make(chan error)
+		go func() { done <- serveWithoutNATS(ctx, &r, receive.Config{Log: slog.New(slog.DiscardHandler)}) }()
+		send := func(request string) (http.Header, string) {
+			client, conn := net.Pipe()
+			defer client.Close()
+			l <- conn
+			_, err := io.WriteString(client, request+"Host: x\r\n\r\n")
+			require.NoError(t, err)
+			response, err := http.ReadResponse(bufio.NewReader(client), nil)
+			require.NoError(t, err)
+			body, err := io.ReadAll(response.Body)
+			require.NoError(t, err)
+			return response.Header, response.Status + ": " + string(body)
+		}
+		const grpcProbe = "POST /grpc.health.v1.Health/Check HTTP/1.1\r\nContent-Type: application/grpc\r\n"
+		header, _ := send(grpcProbe)
+		require.Equal(t, "not ready: not connected to NATS", header.Get("Grpc-Message"))
+
+		stop()
+
+		header, _ = send(grpcProbe)
+		require.Equal(t, "14", header.Get("Grpc-Status"))
+		require.Equal(t, "not ready: ending", header.Get("Grpc-Message"))
+		_, text := send("GET /-/ready HTTP/1.1\r\n")
+		require.Equal(t, "503 Service Unavailable: not ready: ending\n", text)
+		require.NoError(t, <-done)
+	})
+}
 
 func TestUnfinishedRequestIsToldToRetryAtShutdown(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
@@ -103,7 +144,7 @@ func TestUnfinishedRequestIsToldToRetryAtShutdown(t *testing.T) {
 		response, err := http.ReadResponse(bufio.NewReader(client), nil)
 		require.NoError(t, err)
 		require.Equal(t, http.StatusServiceUnavailable, response.StatusCode)
-		require.NotEmpty(t, response.Header.Get("Retry-After"))
+		require.Empty(t, response.Header.Get("Retry-After"), "OTLP senders use their own backoff")
 		client.Close()
 		require.NoError(t, <-done)
 	})
