@@ -2,6 +2,7 @@ package exporter
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"time"
@@ -55,6 +56,16 @@ func (d *divergenceSearch) find(ctx context.Context) error {
 			hi = i
 		}
 	}
+}
+
+// reaches reports whether the stream matches the applied messages at least up to k. If it does,
+// d.common is the last message that matches.
+func (d *divergenceSearch) reaches(ctx context.Context, k stream.Applied) (bool, error) {
+	err := d.find(ctx)
+	if errors.As(err, new(unrelatedStreamError)) {
+		return false, nil
+	}
+	return err == nil && d.common.Count >= k.Count, err
 }
 
 // probe performs one step of the binary search. It compares the message in the middle of

@@ -63,22 +63,33 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 //
 // It returns an unrelatedStreamError if the messages differ, or if the newest messages are missing.
 // In the second case the restore may still be in progress, so the messages must not be treated as
-// lost.
+// lost. Only ticks may be missing, because a running exporter keeps publishing them after a backup.
 func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
-	at, applied := e.position, e.history.list()
+	at, applied, lastEvent := e.position, e.history.list(), e.history.lastEvent
 	e.mu.Unlock()
 	d := divergenceSearch{source: e.source, at: at, applied: applied}
 	d.at.Created = time.Time{}
+	scraped := e.watermarkIn(at).Seq
 	_, v, err := d.compareNewest(ctx)
+	complete := v == same && d.info.Last >= max(at.Seq, scraped)
+	endsWithTicks := lastEvent.Count < at.Count && scraped <= at.Seq
+	lacksOnlyTicks := false
+	if err == nil && v == different && endsWithTicks {
+		lacksOnlyTicks, err = d.reaches(ctx, lastEvent)
+	}
 	if err != nil {
 		return fmt.Errorf("%w; failed to check whether the stream is a restored copy: %w", m, err)
 	}
-	if v != same || d.info.Last < max(at.Seq, e.watermarkIn(at).Seq) {
+	if !complete && !lacksOnlyTicks {
 		return unrelatedStreamError{m}
 	}
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	if lacksOnlyTicks {
+		e.history.truncate(d.common)
+		at.Applied = d.common
+	}
 	e.log.Warn("stream was recreated with the same messages, probably from a backup; resuming", "created", d.info.Created, "sequence", at.Seq)
 	at.Created = d.info.Created
 	at.Epoch++

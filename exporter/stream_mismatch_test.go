@@ -2,12 +2,14 @@ package exporter
 
 import (
 	"fmt"
+	"slices"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
@@ -95,6 +97,31 @@ func TestStreamRestoredFromBackupIsAdopted(t *testing.T) {
 			r.waitFor("the stream is adopted again", func() bool { return r.Position().Epoch == 2 })
 			require.NoError(t, r.close())
 			require.EqualValues(t, 2, store.newest().Epoch, "the epoch must be saved even without new messages")
+		})
+	}
+}
+
+// The exporter keeps publishing ticks after the bots have stopped and the stream has been backed up.
+func TestRestoredStreamMayLackOnlyTicks(t *testing.T) {
+	t.Parallel()
+	all := simulatedMessages(103)
+	withTicks := slices.Clone(all[:100])
+	for i := range uint64(5) {
+		withTicks = append(withTicks, stream.Message{Seq: 101 + i, Time: all[99].Time, Header: map[string][]string{event.TickHeader: {"1"}}})
+	}
+	for name, restored := range map[string][]stream.Message{"no ticks": all[:100], "some ticks": withTicks[:102], "new events": all} {
+		t.Run(name, func(t *testing.T) {
+			b := newBroker(withTicks)
+			r := run(t, testConfig(fastWatch), b, &memoryStore{})
+			r.waitLive(105)
+			b.recreate(all[:99])
+			r.waitPhase(PhaseMismatch)
+
+			b.recreate(restored)
+			r.waitFor("the stream is adopted", func() bool { return r.Position().Epoch == 1 })
+			r.waitLive(uint64(len(restored)))
+			r.requireState(oracle(testConfig(), restored))
+			require.Zero(t, r.value(self.BrokerLost))
 		})
 	}
 }
