@@ -105,6 +105,18 @@ func (s Status) stalledUntil() int64 {
 	return 0
 }
 
+// minNoticeableStall is the shortest stall of the stream time that is worth a warning.
+const minNoticeableStall = time.Minute
+
+// StalledUntil returns the time until which no chat or day can end, because the broker's clock was
+// ahead and has been set back. It returns false if there is no such stall at the time now, or if the
+// stall is too short to matter.
+func (s Status) StalledUntil(now time.Time) (time.Time, bool) {
+	setBack := s.Clock.Sub(time.Unix(0, s.Position.Time))
+	hasMessage := s.Position.Time != 0
+	return s.Clock, hasMessage && setBack > minNoticeableStall && s.Clock.After(now)
+}
+
 // ServesKPIs reports whether scrapes may include KPIs. KPIs are withheld until the engine has
 // caught up, because counters would appear to decrease. They are also withheld while the stream
 // does not match the state.

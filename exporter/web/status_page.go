@@ -51,6 +51,8 @@ type statusPageData struct {
 	ReportCommand string
 	CheckCommand  string
 
+	StalledUntil string // the time until which no chat can end; empty if the clock is running
+
 	Rejects          []exporter.Rejected
 	DoubleCountFix   string // advice for chats that are counted twice
 	RejectedRequests string // summary of the requests that the HTTP receiver rejected for a bad token or path
@@ -96,6 +98,9 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 			data.Services, data.MoreServices = data.Services[:maxListedServices], len(data.Services)-maxListedServices
 		}
 		data.Ready, data.Reason = data.Status.Ready()
+		if until, ok := data.Status.StalledUntil(data.Now); ok {
+			data.StalledUntil = until.UTC().Format(time.DateTime)
+		}
 		data.suggestCommands(o)
 		if data.Status.ServesKPIs() {
 			data.Rejects = g.engine.Rejects()

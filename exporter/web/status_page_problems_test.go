@@ -1,0 +1,42 @@
+package web
+
+import (
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+func TestStatusPageShowsAStalledClock(t *testing.T) {
+	const day = 24 * time.Hour
+	for name, c := range map[string]struct {
+		stored  []time.Duration // relative to now
+		stalled bool
+	}{
+		"the clock was ahead":           {[]time.Duration{3 * day, 0}, true},
+		"the stall is over":             {[]time.Duration{-time.Hour, -3 * day}, false},
+		"the clock is still ahead":      {[]time.Duration{3 * day, 3 * day}, false},
+		"the clock went back by little": {[]time.Duration{3 * day, 3*day - time.Second}, false},
+		"no messages":                   {},
+	} {
+		t.Run(name, func(t *testing.T) {
+			now := time.Now()
+			var list []stream.Message
+			for i, offset := range c.stored {
+				e := event.New(event.MessageUser, "/b", strconv.Itoa(i), now.Add(offset))
+				e.Bot, e.Channel, e.Chat, e.User = "shop", "web", "c-1", "u-1"
+				list = append(list, stream.Message{Seq: uint64(i + 1), Time: e.Time, Data: e.AppendJSON(nil, "")})
+			}
+			_, _, page := run(t, newStream(list...), nopStore{}).get("/")
+			require.Equal(t, c.stalled, strings.Contains(page, `id="problems"`), page)
+			if c.stalled {
+				require.Contains(t, page, "clock is stalled until "+now.Add(3*day).UTC().Format(time.DateTime)+" UTC")
+			}
+		})
+	}
+}
