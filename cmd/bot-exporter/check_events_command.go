@@ -55,7 +55,8 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 	live := cmd.Flag("nats", "Read events from the stream instead of a file. Also list the dashboard panels that would stay empty "+
 		"because event types or fields are missing.").
 		Bool()
-	last := cmd.Flag("last", "Number of messages to read from the end of the stream. Applies only with --nats.").Default("1000").Uint64()
+	last := cmd.Flag("last", "Number of messages to read from the end of the stream, not counting ticks. Applies only with --nats.").
+		Default("1000").Uint64()
 	follow := cmd.Flag("follow", "How long to keep reading new messages, such as 5m. Requires --nats.").Default("0s").Duration()
 	strict := cmd.Flag("strict", "Also exit with 1 if there are hints about accepted events, except for hints about the segment.").Bool()
 	explainEach := cmd.Flag("explain",

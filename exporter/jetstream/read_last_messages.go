@@ -9,9 +9,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// ReadLast calls f for the last n messages of a stream. It then keeps calling f for new messages,
-// like tail -f, for the duration given by the follow argument. During that time it retries after
-// errors, and fails only if the stream is still unavailable at the end.
+// ReadLast calls f for the last n messages of a stream. Ticks are passed to f too, but do not count
+// toward n. It then keeps calling f for new messages, like tail -f, for the duration given by the
+// follow argument. During that time it retries after errors, and fails only if the stream is still
+// unavailable at the end.
 //
 // ReadLast is meant for interactive inspection, so it saves no position and leaves no consumer
 // behind.
@@ -29,7 +30,10 @@ func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f
 	if err != nil {
 		return err
 	}
-	at := stream.Position{Applied: stream.Applied{Seq: info.Last - min(info.Last, n)}}
+	var at stream.Position
+	if at.Seq, err = s.seqBeforeLast(ctx, info, n); err != nil {
+		return err
+	}
 	if info, err = s.Open(ctx, at); err != nil {
 		return err
 	}

@@ -1,0 +1,34 @@
+package jetstream
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+func TestTicksDoNotDisplaceTheLastEvents(t *testing.T) {
+	t.Parallel()
+	nc := client(t, serve(t))
+	create(t, nc)
+	source, at := newSource(t, nc, "bot.events.>"), time.Now()
+	for i, ticks := range []int{0, 2, 0, 1, 30} { // the events get the sequence numbers 1, 2, 5, 6 and 8
+		publish(t, nc, i, 1)
+		for range ticks {
+			at = at.Add(time.Minute)
+			require.NoError(t, source.tick(t.Context(), at))
+		}
+	}
+	all := []uint64{1, 2, 5, 6, 8}
+	for n, want := range map[uint64][]uint64{0: nil, 1: {8}, 3: {5, 6, 8}, 4: {2, 5, 6, 8}, 5: all, 20: all, 1000: all} {
+		var events []uint64
+		require.NoError(t, ReadLast(t.Context(), nc, Options{Stream: streamName}, n, 0, func(m stream.Message) {
+			if len(m.Data) > 0 {
+				events = append(events, m.Seq)
+			}
+		}))
+		require.Equal(t, want, events, "the last %d events", n)
+	}
+}
