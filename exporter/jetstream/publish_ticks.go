@@ -39,12 +39,47 @@ func (s *Source) Tick(ctx context.Context, every time.Duration) {
 			return
 		case <-time.After(time.Until(next)):
 		}
-		if !s.nc.IsConnected() { // the disconnect has already been logged
+		s.tickOrWarn(ctx, next)
+	}
+}
+
+// TickWhenQuiet is like [Source.Tick], but publishes a tick only after the stream has stored no
+// message for a whole interval. The function lastStored returns when the newest message was stored,
+// or false to hold ticks back.
+func (s *Source) TickWhenQuiet(ctx context.Context, interval time.Duration, lastStored func() (time.Time, bool)) {
+	whenQuiet(ctx, interval, lastStored, func() { s.tickOrWarn(ctx, time.Now()) })
+}
+
+// whenQuiet calls f whenever an interval has passed since lastStored. It always waits for one
+// interval first, so that bots can resend their events after an outage before their chats time out.
+func whenQuiet(ctx context.Context, interval time.Duration, lastStored func() (time.Time, bool), f func()) {
+	wait := interval
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		}
+		wait = interval
+		last, ok := lastStored()
+		if !ok {
 			continue
 		}
-		if err := s.tick(ctx, next); err != nil && ctx.Err() == nil {
-			s.opts.Logger.Warn("failed to publish tick message; idle chats may close late if no events arrive", "err", err)
+		quiet := time.Since(last) // negative if the clock has been set back
+		if quiet >= 0 && quiet < interval {
+			wait = interval - quiet
+			continue
 		}
+		f()
+	}
+}
+
+func (s *Source) tickOrWarn(ctx context.Context, at time.Time) {
+	if !s.nc.IsConnected() { // the disconnect has already been logged
+		return
+	}
+	if err := s.tick(ctx, at); err != nil && ctx.Err() == nil {
+		s.opts.Logger.Warn("failed to publish tick message; idle chats may close late if no events arrive", "err", err)
 	}
 }
 

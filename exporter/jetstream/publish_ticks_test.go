@@ -1,8 +1,10 @@
 package jetstream
 
 import (
+	"context"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/nats-io/nats.go"
@@ -65,4 +67,35 @@ func TestTickSubjectMatchesFilter(t *testing.T) {
 		})
 	}
 	require.Equal(t, "tick", TickSubject(nil))
+}
+
+func TestQuietStreamGetsATickAfterEveryInterval(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct{ events, want []int }{ // in seconds since the start
+		"no message yet":         {},
+		"one event":              {[]int{10}, []int{70, 130, 190}},
+		"late first event":       {[]int{61}, []int{121, 181}},
+		"steady traffic":         {[]int{0, 50, 100, 150}, nil},
+		"quiet before the start": {[]int{-3600}, []int{60, 120, 180}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				start := time.Now()
+				now := func() int { return int(time.Since(start) / time.Second) }
+				lastStored := func() (last time.Time, ok bool) {
+					for _, at := range c.events {
+						if at <= now() {
+							last, ok = start.Add(time.Duration(at)*time.Second), true
+						}
+					}
+					return last, ok
+				}
+				ctx, cancel := context.WithTimeout(t.Context(), 200*time.Second)
+				defer cancel()
+				var ticks []int
+				whenQuiet(ctx, time.Minute, lastStored, func() { ticks = append(ticks, now()) })
+				require.Equal(t, c.want, ticks)
+			})
+		})
+	}
 }

@@ -43,6 +43,7 @@ type daemon struct {
 	nats          jetstream.Config
 	source        jetstream.Options
 	tick          time.Duration // interval between heartbeat messages (--nats.tick); 0 disables them
+	quietTick     time.Duration // without --nats.tick, how long the stream must be quiet before a tick; 0 disables these ticks
 	maxAge        time.Duration // value of --nats.create-max-age; 0 if the flag is not set
 	receiver      *receiver     // HTTP receiver that publishes to the embedded server; may be nil
 	subjectPrefix string        // prefix of the subjects that the receiver publishes to
@@ -233,9 +234,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 			reporter.Close()
 		})
 	}
-	if d.tick > 0 {
-		background.Go(func() { source.Tick(ctx, d.tick) })
-	}
+	background.Go(func() { d.publishTicks(ctx, source, engine) })
 
 	// Run the engine until ctx is canceled. Log limiting is turned off before the engine stops, so
 	// that no shutdown message is dropped.

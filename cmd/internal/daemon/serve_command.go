@@ -33,6 +33,7 @@ type serveFlags struct {
 	maxBytes       func() int64
 	maxAge         *time.Duration
 	tick           *time.Duration
+	tickIsSet      func() bool
 	embedded       *bool
 	address        *string
 	enableReceiver *bool
@@ -58,8 +59,11 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 		"or more servers, and 1 otherwise.").Default("auto").Enum("auto", "1", "2", "3", "4", "5")
 	f.maxBytes = cli.AddMaxBytesFlag(c)
 	f.maxAge = cli.AddMaxAgeFlag(c, maxAgeHelp)
-	f.tick = c.Flag("nats.tick", "How often to publish a tick to the stream, such as 1m. A tick is an empty message that advances the "+
-		"exporter's clock, so that chats time out and days end even if no events arrive. 0s disables ticks.").Default("0s").Duration()
+	tick := c.Flag("nats.tick", "How often to publish a tick to the stream, such as 1m. A tick is an empty message that advances the "+
+		"exporter's clock, so that chats time out and days end even if no events arrive. 0s disables ticks. With --nats.embedded, the "+
+		"default does not apply: unless you set this flag, a tick is published after every minute without events.")
+	f.tickIsSet = trackSet(tick)
+	f.tick = tick.Default("0s").PlaceHolder("DURATION").Duration()
 	f.embedded = c.Flag("nats.embedded", "Run a NATS server with JetStream in this process instead of connecting to an external server.").
 		Bool()
 	f.address = c.Flag("nats.embedded.address", "Address (host:port) of the embedded NATS server. This server does not support TLS or "+
@@ -89,6 +93,14 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 		"rejected events at /debug/rejects. Disabled by default.").PlaceHolder("ADDRESS").String()
 	f.web = kingpinflag.AddFlags(c, ":9850")
 	return f
+}
+
+// trackSet returns a function that reports whether the user has set a flag, either on the command
+// line or with its environment variable.
+func trackSet(flag *kingpin.FlagClause) func() bool {
+	var onCommandLine bool
+	flag.IsSetByUser(&onCommandLine)
+	return func() bool { return onCommandLine || flag.HasEnvarValue() }
 }
 
 // ServeCommand registers the serve command, which consumes the event stream and serves the metrics.
@@ -159,6 +171,9 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	if *f.embedded {
 		d.embedded = embeddedConfig(*f.storage, *f.address, log.Logger)
 		d.embedded.Mappings = mappings
+		if !f.tickIsSet() {
+			d.quietTick = defaultQuietTick
+		}
 		d.source.Create.MaxAge = cmp.Or(d.maxAge, jetstream.EmbeddedMaxAge)
 		// Let the exporter recreate a stream that the embedded server has lost, because no other
 		// process would. This requires an --on-stream-mismatch policy that allows continuing on a

@@ -1,0 +1,95 @@
+package daemon
+
+import (
+	"context"
+	"net"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+func parseDaemon(t *testing.T, args ...string) *daemon {
+	t.Helper()
+	app := kingpin.New("bot-exporter", "").DefaultEnvars()
+	flags := addServeFlags(app)
+	_, err := app.Parse(args)
+	require.NoError(t, err)
+	d, err := flags.newDaemon(cli.Stdio{Err: t.Output()})
+	require.NoError(t, err)
+	return d
+}
+
+func TestOnlyTheEmbeddedServerGetsTicksByDefault(t *testing.T) {
+	for _, c := range []struct {
+		args, variable  string
+		tick, quietTick time.Duration
+	}{
+		{"", "", 0, 0},
+		{"--nats.tick=5s", "", 5 * time.Second, 0},
+		{"--nats.embedded", "", 0, time.Minute},
+		{"--nats.embedded --nats.tick=0s", "", 0, 0},
+		{"--nats.embedded", "0", 0, 0},
+		{"--nats.embedded", "5s", 5 * time.Second, 0},
+		{"--nats.embedded --nats.tick=0s", "5s", 0, 0},
+	} {
+		t.Run(c.args+" "+c.variable, func(t *testing.T) {
+			t.Setenv("BOT_EXPORTER_NATS_TICK", c.variable)
+			d := parseDaemon(t, strings.Fields(c.args)...)
+			require.Equal(t, c.tick, d.tick)
+			require.Equal(t, c.quietTick, d.quietTick)
+		})
+	}
+}
+
+func TestDefaultTicksNeedAnEventAndAFollowedStream(t *testing.T) {
+	_, ok := lastStored(exporter.Status{Phase: exporter.PhaseLive})
+	require.False(t, ok, "no event has arrived yet")
+	_, ok = lastStored(exporter.Status{Phase: exporter.PhaseMismatch, FirstMessageTime: 1})
+	require.False(t, ok, "the stream does not match the state")
+}
+
+func TestLastChatOfAQuietBotGetsItsOutcome(t *testing.T) {
+	testutil.Slow(t)
+	settings := filepath.Join(t.TempDir(), "settings.yml")
+	require.NoError(t, os.WriteFile(settings, []byte("chats: {idle_timeouts: {web: 1s}}"), 0o600))
+	d := parseDaemon(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--config.file="+settings)
+	d.quietTick /= 100
+	var err error
+	d.listener, err = net.Listen("tcp", "127.0.0.1:0")
+	require.NoError(t, err)
+	d.onBroker = func(broker *embedded.Server) error {
+		e := event.New(event.MessageUser, "/shop", "1", time.Now())
+		e.Bot, e.Channel, e.Chat, e.User = "shop", "web", "c-1", "u-1"
+		settings := jetstream.StreamSettings{Name: d.source.Stream, Subjects: d.source.Subjects}
+		return broker.Restore(t.Context(), settings.Config(), func(yield func(embedded.Message) bool) {
+			yield(embedded.Message{Subject: "bot.events.shop.web", Stored: time.Now(), Data: e.AppendJSON(nil, "")})
+		})
+	}
+	ctx, stop := context.WithCancel(t.Context())
+	ended := make(chan error)
+	go func() { ended <- d.run(ctx) }()
+	defer func() {
+		stop()
+		require.NoError(t, <-ended)
+	}()
+
+	server, page := &proctest.Server{Address: d.listener.Addr().String()}, ""
+	proctest.Until(t, "the chat has an outcome", func() bool {
+		_, page = server.Get("/metrics")
+		return proctest.Value(page, "bot_chats_outcome_total") == 1
+	}, func() string { return page })
+	require.EqualValues(t, 1, proctest.Value(page, "bot_events_total"), "ticks are not events")
+}
