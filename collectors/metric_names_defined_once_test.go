@@ -4,6 +4,7 @@ import (
 	"go/ast"
 	"go/token"
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 	"testing"
@@ -20,7 +21,7 @@ func allDefs() []*metric.Def {
 	for _, m := range Catalog() {
 		list = append(list, m.Defs...)
 	}
-	return append(append(list, self.Defs()...), self.Receiver()...)
+	return slices.Concat(list, self.Defs(), self.Embedded(), self.Receiver())
 }
 
 var metricName = regexp.MustCompile(`\bbot_[a-z0-9_]+`)

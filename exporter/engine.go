@@ -200,6 +200,12 @@ func (e *Engine) Position() stream.Position {
 	return e.position
 }
 
+// SaveCheckpoint writes a checkpoint now, and returns a position that the checkpoint includes.
+func (e *Engine) SaveCheckpoint() (stream.Position, error) {
+	at := e.Position()
+	return at, e.checkpointer.save()
+}
+
 // Read gives a scrape access to the KPI state. It calls f between two batches and returns the
 // status at that moment. It does not call f while KPIs are withheld. No messages are applied while
 // f runs, so f must be fast. f must not keep a reference to the state.

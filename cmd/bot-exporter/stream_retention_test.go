@@ -50,6 +50,35 @@ func TestEmbeddedStreamChangesItsRetentionOnlyOnRequest(t *testing.T) {
 	}
 }
 
+func TestEmbeddedStreamChangesItsSizeLimitOnlyOnRequest(t *testing.T) {
+	testutil.Slow(t)
+	dir := t.TempDir()
+	for _, step := range []struct {
+		variable, log string
+		want          int64
+	}{
+		{"", "", -1},
+		{"10MB", "changed the stream's size limit", 10 << 20},
+		{"", "", 10 << 20},
+		{"1000PB", "larger than the storage", 10 << 20},
+		{"0", "changed the stream's size limit", -1},
+	} {
+		t.Setenv("BOT_EXPORTER_NATS_CREATE_MAX_BYTES", step.variable)
+		d := startServe(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+dir)
+		d.Ready()
+		d.Until("the log says "+step.log, func() bool { return strings.Contains(d.Err.String(), step.log) })
+		nc, err := nats.Connect(d.Find(embeddedURL))
+		require.NoError(t, err)
+		js, err := nc.JetStream()
+		require.NoError(t, err)
+		info, err := js.StreamInfo("BOT_EVENTS")
+		require.NoError(t, err)
+		require.Equal(t, step.want, info.Config.MaxBytes, step.variable)
+		nc.Close()
+		require.Zero(t, d.Stop(os.Interrupt))
+	}
+}
+
 func TestExternalStreamsKeepTheirRetention(t *testing.T) {
 	testutil.Slow(t)
 	url, _ := startBroker(t)
@@ -58,7 +87,8 @@ func TestExternalStreamsKeepTheirRetention(t *testing.T) {
 			"--storage.path="+t.TempDir())...)
 	}
 	require.Equal(t, 7.0, maxAgeOf(t, serve(), url, "OTHER"))
-	d := serve("--nats.create-max-age=22d")
+	d := serve("--nats.create-max-age=22d", "--nats.create-max-bytes=1MB")
+	d.Until("the log has advice on the size", func() bool { return strings.Contains(d.Err.String(), "run nats stream edit OTHER --max-bytes=1048576") })
 	d.Until("the log has advice", func() bool { return strings.Contains(d.Err.String(), "run nats stream edit OTHER --max-age=22d") })
 	require.Equal(t, 7.0, maxAgeOf(t, d, url, "OTHER"))
 

@@ -254,6 +254,7 @@ var conditions = []condition{
 	}},
 	{"BotReceiverLagging", "5m", "lag 120", "bot_exporter_receive_span_lag_seconds:=lag", func(p *randomHistory) bool { return p.gauge("lag") > 120 }},
 	{"BotCheckpointStale", "1m", "age 300", "bot_exporter_checkpoint_age_seconds:=age", func(p *randomHistory) bool { return p.gauge("age") > 300 }},
+	{"BotReceiverDown low_storage", "1m", "used 0.8", "bot_exporter_embedded_storage_usage_ratio:=used", func(p *randomHistory) bool { return p.gauge("used") > 0.8 }},
 	{"BotBrokerClockOff", "1m", "off 60", "bot_exporter_broker_clock_offset_seconds:=off", func(p *randomHistory) bool { return p.gauge("off") > 60 }},
 	{"BotSeriesNearLimit", "1m", "used 90, limit 100", "bot_exporter_series:=used; bot_exporter_series_limit:=limit", func(p *randomHistory) bool { return p.gauge("used")/p.gauge("limit") > 0.9 }},
 }

@@ -69,26 +69,7 @@ func exporterAlerts() []alertSpec {
 			Threshold: "none of a job's exporters is ready. If the events are split into partitions, each partition is " +
 				"checked separately",
 		}),
-		// Receivers that run inside an exporter are excluded, because BotExporterDown covers them.
-		singleRule("BotReceiverDown", Recent{
-			Common: Common{Severity: critical, For: 5 * minute}, Lookback: day,
-		}, func(sel selection, s Recent) promql.Expr {
-			received := sel.scope.Of(self.ReceivedEvents)
-			exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
-			refused := sel.scope.Of(self.ReceiverRejected).Is(self.ReceiverRejected.Labels[0], "not_stored")
-			return disappearedJobs(received, s).Unless(exporter).
-				Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).
-					Unless(received.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0)))
-		}, Alert{
-			Dashboard: []metric.Label{}, // link without a job filter, because the dashboard lists only exporter jobs
-			Summary: "The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are " +
-				"missing from the KPIs.",
-			Description: "Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to " +
-				"store any events in NATS.",
-			Meaning: "The receiver, which accepts events over HTTP, is down or cannot store events in NATS.",
-			Threshold: "none of a job's standalone receivers could be scraped for most of the last 10m. The alert also fires " +
-				"if every attempt by a job's receivers to store events failed in the last 5m",
-		}),
+		alert("BotReceiverDown", Recent{Common: Common{Severity: critical, For: 5 * minute}, Lookback: day}, receiverDown),
 		// BotPartitionMissing also fires for a partition whose exporter is not scraped at all,
 		// because the other exporters report how many partitions there should be.
 		singleRule("BotPartitionMissing", Common{Severity: critical, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
@@ -296,4 +277,38 @@ func exporterAlerts() []alertSpec {
 			Threshold: "the number of KPI series is above {above:percent} of the limit in `limits.series`",
 		}),
 	}
+}
+
+// receiverDown adds the rules of BotReceiverDown. The first rule fires if events are being rejected,
+// and the second rule warns before the embedded NATS server rejects them.
+func receiverDown(sel selection, s Recent) {
+	received := sel.scope.Of(self.ReceivedEvents)
+	// Receivers that run inside an exporter are excluded, because BotExporterDown covers them.
+	exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
+	refused := sel.scope.Of(self.ReceiverRejected).Is(self.ReceiverRejected.Labels[0], "not_stored")
+	sel.addAlert(Alert{
+		Expr: disappearedJobs(received, s).Unless(exporter).
+			Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).
+				Unless(received.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0))),
+		Dashboard: []metric.Label{}, // link without a job filter, because the dashboard lists only exporter jobs
+		Summary: "The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are " +
+			"missing from the KPIs.",
+		Description: "Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to " +
+			"store any events in NATS.",
+		Meaning: "The receiver, which accepts events over HTTP, is down or cannot store events in NATS. The alert also warns " +
+			"before the embedded NATS server runs out of storage.",
+		Threshold: "none of a job's standalone receivers could be scraped for most of the last 10m. The alert also fires " +
+			"if every attempt by a job's receivers to store events failed in the last 5m",
+	})
+	s.Severity = lowerSeverity(s.Severity)
+	sel.addAlert(Alert{
+		Suffix: "storage", Settings: s, Labels: map[string]string{"state": "low_storage"},
+		Expr: sel.last(self.StorageRatio).Where(">", self.StorageWarningRatio),
+		Summary: "Exporter " + instanceText + ": the embedded NATS server has used {{ $value | humanizePercentage }} of its " +
+			"storage, and rejects new events when it is full.",
+		Description: "To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. " +
+			"To keep all events, free or add disk space and restart the exporter.",
+		Meaning:   "The embedded NATS server is running out of storage, and rejects new events when it is full.",
+		Threshold: "the embedded NATS server has used more than " + formatPercent(self.StorageWarningRatio) + " of its storage",
+	})
 }

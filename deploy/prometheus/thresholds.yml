@@ -305,8 +305,9 @@ rules:
       disabled: false # Set to true to turn the alert off.
       severity: critical # One of critical, warning or info.
       for: 10m # How long the condition must be true before the alert fires.
-    # The receiver, which accepts events over HTTP, is down or cannot store events in NATS.
+    # The receiver, which accepts events over HTTP, is down or cannot store events in NATS. The alert also warns before the embedded NATS server runs out of storage.
     # Fires as critical if none of a job's standalone receivers could be scraped for most of the last 10m. The alert also fires if every attempt by a job's receivers to store events failed in the last 5m.
+    # Fires as warning if the embedded NATS server has used more than 80% of its storage.
     BotReceiverDown:
       disabled: false # Set to true to turn the alert off.
       severity: critical # One of critical, warning or info.

@@ -1,6 +1,7 @@
 package jetstream
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -13,7 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-// Retention gives access to the time for which an existing stream keeps messages.
+// Retention gives access to the limits on the age and the total size of an existing stream's messages.
 type Retention struct {
 	js   jetstream.JetStream
 	info *jetstream.StreamInfo
@@ -54,10 +55,18 @@ func (r Retention) ChangeAdvice(maxAge time.Duration) string {
 		r.info.Config.Name, current, model.Duration(maxAge))
 }
 
-// ErrUnsavedMessages indicates that a shorter retention could delete messages that the exporter
-// still has to count.
-var ErrUnsavedMessages = errors.New("the shorter retention could delete events that are not in a checkpoint yet; " +
-	"restart the exporter after it has caught up")
+// MaxBytes returns the stream's size limit, or 0 if there is no limit.
+func (r Retention) MaxBytes() int64 { return max(r.info.Config.MaxBytes, 0) }
+
+// ErrUnsavedMessages indicates that a lower limit could delete messages that the exporter still has
+// to count.
+var ErrUnsavedMessages = errors.New("the new limit could delete events that are not in a checkpoint yet")
+
+// ErrLimitTooLarge indicates that the server has no room for a stream's size limit.
+var ErrLimitTooLarge = errors.New("the stream's size limit is larger than the storage that the NATS server has for it")
+
+// codeLimitTooLarge is the JetStream error code for ErrLimitTooLarge.
+const codeLimitTooLarge jetstream.ErrorCode = 10047
 
 // Set changes the stream's retention, which makes NATS delete older messages at once. The argument
 // saved is the position of the newest checkpoint. Set returns ErrUnsavedMessages instead of putting
@@ -74,9 +83,45 @@ func (r Retention) Set(ctx context.Context, maxAge time.Duration, saved stream.P
 		return ErrUnsavedMessages
 	}
 	config.MaxAge, config.Duplicates = maxAge, min(config.Duplicates, maxAge) // NATS rejects a longer duplicate window
+	return r.update(ctx, config)
+}
+
+// SetMaxBytes is like [Retention.Set], but changes the stream's size limit. A value of 0 removes the
+// limit.
+func (r Retention) SetMaxBytes(ctx context.Context, maxBytes int64, saved stream.Position) error {
+	config := r.info.Config
+	deletes := maxBytes > 0 && r.info.State.Bytes > uint64(maxBytes)
+	// Half of the limit is left as room for the messages that arrive until the exporter has caught up.
+	if deletes && r.maxUnsavedBytes(saved) > uint64(maxBytes)/2 {
+		return ErrUnsavedMessages
+	}
+	config.MaxBytes = cmp.Or(maxBytes, -1)
+	return r.update(ctx, config)
+}
+
+// maxUnsavedBytes returns an upper bound for the size of the messages after the position saved.
+func (r Retention) maxUnsavedBytes(saved stream.Position) uint64 {
+	state := r.info.State
+	if !saved.Created.Equal(r.info.Created) || saved.Seq > state.LastSeq {
+		return state.Bytes // the checkpoint does not describe this stream
+	}
+	largest := r.js.Conn().MaxPayload()
+	if limit := int64(r.info.Config.MaxMsgSize); limit > 0 {
+		largest = min(largest, limit)
+	}
+	const overhead = 4 << 10 // for the subject and the record's header
+	return min(state.Bytes, (state.LastSeq-saved.Seq)*uint64(largest+overhead))
+}
+
+func (r Retention) update(ctx context.Context, config jetstream.StreamConfig) error {
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	if _, err := r.js.UpdateStream(ctx, config); err != nil {
+	_, err := r.js.UpdateStream(ctx, config)
+	var apiErr *jetstream.APIError
+	if errors.As(err, &apiErr) && apiErr.ErrorCode == codeLimitTooLarge {
+		err = ErrLimitTooLarge
+	}
+	if err != nil {
 		return fmt.Errorf("failed to update stream %s: %w", config.Name, err)
 	}
 	return nil

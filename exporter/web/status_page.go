@@ -51,7 +51,9 @@ type statusPageData struct {
 	ReportCommand string
 	CheckCommand  string
 
-	StalledUntil string // the time until which no chat can end; empty if the clock is running
+	StalledUntil     string          // the time until which no chat can end; empty if the clock is running
+	Storage          *StorageProblem // nil if there is none
+	UnstoredRequests string          // number of requests that the HTTP receiver failed to store; empty if there were none
 
 	Rejects          []exporter.Rejected
 	DoubleCountFix   string // advice for chats that are counted twice
@@ -91,6 +93,10 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		if o.Warnings != nil {
 			data.Warnings = o.Warnings()
 		}
+		if o.Storage != nil {
+			data.Storage = o.Storage()
+		}
+		data.UnstoredRequests = describeUnstoredRequests(g.engine.Registry())
 		if o.SpanSummary != nil {
 			data.SpanSummary = o.SpanSummary()
 		}

@@ -6,9 +6,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/client_golang/prometheus"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -39,4 +41,12 @@ func TestStatusPageShowsAStalledClock(t *testing.T) {
 			}
 		})
 	}
+}
+
+func TestStatusPageShowsEventsThatWereNotStored(t *testing.T) {
+	r := run(t, newStream(), nopStore{})
+	opts := prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": "not_stored"}}
+	r.Registry().MustRegister(prometheus.NewCounterFunc(opts, func() float64 { return 3 }))
+	_, _, page := r.get("/")
+	require.Contains(t, page, "the receiver has answered 3 requests with\nstatus 503")
 }

@@ -45,6 +45,7 @@ type daemon struct {
 	tick          time.Duration // interval between heartbeat messages (--nats.tick); 0 disables them
 	quietTick     time.Duration // without --nats.tick, how long the stream must be quiet before a tick; 0 disables these ticks
 	maxAge        time.Duration // value of --nats.create-max-age; 0 if the flag is not set
+	limits        []streamLimit // the limits on the stream that flags have set
 	receiver      *receiver     // HTTP receiver that publishes to the embedded server; may be nil
 	subjectPrefix string        // prefix of the subjects that the receiver publishes to
 	webOptions    web.Options
@@ -133,6 +134,8 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		d.nats.Embedded = broker
 		url := d.nats.Embedded.URL()
 		log.Info("started NATS server", "url", url)
+		engine.Registry().MustRegister(storageCollector{broker})
+		d.webOptions.Storage = func() *web.StorageProblem { return storageProblem(broker.Usage(), d.source.Stream) }
 		if d.onBroker != nil {
 			if err := d.onBroker(broker); err != nil {
 				return cli.IgnoreCanceled(ctx, err)
@@ -204,6 +207,16 @@ func (d *daemon) run(ctx context.Context) (err error) {
 			fail(fmt.Errorf("web server failed: %w", err))
 		}
 	})
+	if broker != nil {
+		// The first attempt precedes the receiver, whose events would not be in the checkpoint.
+		limits := &limitChanger{nc: nc, source: d.source, broker: broker, log: log, pending: d.limits, lastErr: map[string]string{}}
+		saved := engine.Position()
+		limits.apply(ctx, saved)
+		background.Go(func() { limits.retry(ctx, engine, saved) })
+		background.Go(func() { d.logStorageProblems(ctx, broker) })
+	} else {
+		background.Go(func() { d.warnAboutIgnoredLimits(ctx, nc) })
+	}
 	if d.receiver != nil {
 		if err := source.Ensure(ctx, engine.Position()); err != nil {
 			log.Warn("failed to create stream; will retry", "err", err) // The engine will try again to create it.
@@ -214,8 +227,6 @@ func (d *daemon) run(ctx context.Context) (err error) {
 			}
 		})
 	}
-	saved := engine.Position()
-	background.Go(func() { d.applyMaxAge(ctx, nc, saved) })
 	background.Go(func() { notifySystemd(ctx, listening, combined, log) })
 	background.Go(func() { relaxGC(ctx, func() bool { return engine.Status().CaughtUp }) })
 	background.Go(func() {

@@ -31,6 +31,7 @@ type serveFlags struct {
 	create         *bool
 	replicas       *string
 	maxBytes       func() int64
+	maxBytesIsSet  func() bool
 	maxAge         *time.Duration
 	tick           *time.Duration
 	tickIsSet      func() bool
@@ -57,7 +58,10 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 	f.replicas = c.Flag("nats.create-replicas", "Number of replicas for a stream that --nats.create-stream creates: 1 to 5, or auto. "+
 		"With auto, the stream gets 3 replicas in a cluster of three "+
 		"or more servers, and 1 otherwise.").Default("auto").Enum("auto", "1", "2", "3", "4", "5")
-	f.maxBytes = cli.AddMaxBytesFlag(c)
+	maxBytes := c.Flag("nats.create-max-bytes", maxBytesHelp)
+	f.maxBytesIsSet = trackSet(maxBytes)
+	size := maxBytes.Default("0").Bytes()
+	f.maxBytes = func() int64 { return max(int64(*size), 0) }
 	f.maxAge = cli.AddMaxAgeFlag(c, maxAgeHelp)
 	tick := c.Flag("nats.tick", "How often to publish a tick to the stream, such as 1m. A tick is an empty message that advances the "+
 		"exporter's clock, so that chats time out and days end even if no events arrive. 0s disables ticks. With --nats.embedded, the "+
@@ -163,6 +167,12 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug, report: *f.report,
 	}
 	d.maxAge, d.webOptions.SettingFlags = *f.maxAge, f.settings.SuggestedFlags(cfg)
+	if f.maxBytesIsSet() {
+		d.limits = append(d.limits, maxBytesLimit(source.Stream, f.maxBytes()))
+	}
+	if d.maxAge > 0 {
+		d.limits = append(d.limits, maxAgeLimit(d.maxAge))
+	}
 	if *f.create || *f.embedded {
 		n, _ := strconv.Atoi(*f.replicas) // "auto" yields 0, which selects the replica count by cluster size.
 		d.source.Create = &jetstream.StreamSettings{Name: source.Stream, Subjects: source.Subjects, Replicas: n, MaxBytes: f.maxBytes(),
@@ -170,7 +180,7 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	}
 	if *f.embedded {
 		d.embedded = embeddedConfig(*f.storage, *f.address, log.Logger)
-		d.embedded.Mappings = mappings
+		d.embedded.Mappings, d.embedded.MaxStreamBytes = mappings, f.maxBytes()
 		if !f.tickIsSet() {
 			d.quietTick = defaultQuietTick
 		}

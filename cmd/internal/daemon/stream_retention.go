@@ -1,41 +1,176 @@
 package daemon
 
 import (
+	"cmp"
 	"context"
 	"errors"
+	"fmt"
+	"log/slog"
+	"time"
 
 	"github.com/nats-io/nats.go"
 	"github.com/prometheus/common/model"
 
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
-const maxAgeHelp = "The default is 22d with --nats.embedded, which is enough for the weekly report, and 7d otherwise. With " +
-	"--nats.embedded, setting this flag also changes an existing stream, and a shorter time permanently deletes the older events."
+const (
+	maxAgeHelp = "The default is 22d with --nats.embedded, which is enough for the weekly report, and 7d otherwise. With " +
+		"--nats.embedded, setting this flag also changes an existing stream, and a shorter time removes the older events from the stream."
+	maxBytesHelp = "Maximum size of a stream that this command creates, such as 10GB. When the stream is full, NATS discards the oldest " +
+		"messages. 0 means no limit. NATS accounts with max_bytes_required need a limit. With --nats.embedded, setting this flag also " +
+		"changes an existing stream."
+)
 
-// applyMaxAge compares an existing stream with --nats.create-max-age, if that flag is set. It changes
-// a stream on the embedded server. A stream on an external server may have other users, so the
-// exporter only logs how to change it. The argument saved is the position of the newest checkpoint.
-func (d *daemon) applyMaxAge(ctx context.Context, nc *nats.Conn, saved stream.Position) {
-	if d.maxAge == 0 {
-		return
+// limitRetryInterval is the time between attempts to change a limit. Each attempt may write a checkpoint.
+const limitRetryInterval = 10 * time.Second
+
+// streamLimit is a limit on the stream that the user has set with a flag.
+type streamLimit struct {
+	name, flag string // for log messages
+	wanted     string
+
+	// current returns the stream's value of the limit, and whether it differs from the flag.
+	current func(jetstream.Retention) (value string, differs bool)
+	set     func(ctx context.Context, r jetstream.Retention, saved stream.Position) error
+	advice  func(jetstream.Retention) string // how to change the limit by hand
+}
+
+func maxAgeLimit(maxAge time.Duration) streamLimit {
+	return streamLimit{
+		name: "retention", flag: "--nats.create-max-age", wanted: model.Duration(maxAge).String(),
+		current: func(r jetstream.Retention) (string, bool) {
+			return model.Duration(r.MaxAge()).String(), r.MaxAge() != maxAge
+		},
+		set: func(ctx context.Context, r jetstream.Retention, saved stream.Position) error {
+			return r.Set(ctx, maxAge, saved)
+		},
+		advice: func(r jetstream.Retention) string { return r.ChangeAdvice(maxAge) },
 	}
-	retention, err := jetstream.LookUpRetention(ctx, nc, d.source.API, d.source.Stream)
-	switch {
-	case errors.Is(err, stream.ErrNoStream) || ctx.Err() != nil:
-	case err != nil:
-		d.log.Warn("failed to compare the stream's retention with --nats.create-max-age", "err", err)
-	case retention.MaxAge() == d.maxAge:
-	case d.embedded == nil:
-		d.log.Warn("--nats.create-max-age does not change a stream on an external NATS server", "advice", retention.ChangeAdvice(d.maxAge))
-	default:
-		log := d.log.With("stream", d.source.Stream, "from", model.Duration(retention.MaxAge()).String(),
-			"to", model.Duration(d.maxAge).String())
-		if err := retention.Set(ctx, d.maxAge, saved); err != nil {
-			log.Warn("failed to change the stream's retention", "err", err)
+}
+
+func maxBytesLimit(streamName string, maxBytes int64) streamLimit {
+	format := func(n int64) string {
+		if n == 0 {
+			return "unlimited"
+		}
+		return formatSize(n)
+	}
+	return streamLimit{
+		name: "size limit", flag: "--nats.create-max-bytes", wanted: format(maxBytes),
+		current: func(r jetstream.Retention) (string, bool) { return format(r.MaxBytes()), r.MaxBytes() != maxBytes },
+		set: func(ctx context.Context, r jetstream.Retention, saved stream.Position) error {
+			return r.SetMaxBytes(ctx, maxBytes, saved)
+		},
+		advice: func(r jetstream.Retention) string {
+			return fmt.Sprintf("stream %[1]s already exists and its size limit is %[2]s; to change that, run nats stream edit %[1]s "+
+				"--max-bytes=%[3]d", streamName, format(r.MaxBytes()), cmp.Or(maxBytes, -1))
+		},
+	}
+}
+
+// warnAboutIgnoredLimits logs how to change an existing stream on an external server whose limits
+// differ from the flags. The exporter does not change such a stream, because it may have other users.
+func (d *daemon) warnAboutIgnoredLimits(ctx context.Context, nc *nats.Conn) {
+	for _, l := range d.limits {
+		r, err := jetstream.LookUpRetention(ctx, nc, d.source.API, d.source.Stream)
+		if errors.Is(err, stream.ErrNoStream) || ctx.Err() != nil {
 			return
 		}
-		log.Info("changed the stream's retention")
+		if err != nil {
+			d.log.Warn("failed to compare the stream's "+l.name+" with "+l.flag, "err", err)
+			continue
+		}
+		if _, differs := l.current(r); differs {
+			d.log.Warn(l.flag+" does not change a stream on an external NATS server", "advice", l.advice(r))
+		}
+	}
+}
+
+// limitChanger applies the user's limits to an existing stream on the embedded server.
+type limitChanger struct {
+	nc      *nats.Conn
+	source  jetstream.Options
+	broker  *embedded.Server
+	log     *slog.Logger
+	pending []streamLimit     // the limits that have not been applied yet
+	lastErr map[string]string // by flag, so that a repeated failure is logged only once
+	unsaved bool              // whether a pending limit waits for a newer checkpoint
+}
+
+// apply makes one attempt to apply the pending limits. The argument saved is the position of the
+// newest checkpoint.
+func (c *limitChanger) apply(ctx context.Context, saved stream.Position) {
+	limits := c.pending
+	c.pending, c.unsaved = nil, false
+	for _, l := range limits {
+		err := c.change(ctx, l, saved)
+		if err == nil || ctx.Err() != nil {
+			continue
+		}
+		c.pending = append(c.pending, l)
+		c.unsaved = c.unsaved || errors.Is(err, jetstream.ErrUnsavedMessages)
+		if c.lastErr[l.flag] != err.Error() {
+			c.lastErr[l.flag] = err.Error()
+			c.log.Warn("failed to change the stream's "+l.name+"; will retry", "stream", c.source.Stream, "to", l.wanted, "err", err)
+		}
+	}
+}
+
+func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.Position) error {
+	r, err := jetstream.LookUpRetention(ctx, c.nc, c.source.API, c.source.Stream)
+	if errors.Is(err, stream.ErrNoStream) {
+		return nil // a new stream is created with the limit
+	}
+	if err != nil {
+		return err
+	}
+	from, differs := l.current(r)
+	if !differs {
+		return nil
+	}
+	err = l.set(ctx, r, saved)
+	switch {
+	case errors.Is(err, jetstream.ErrLimitTooLarge):
+		return fmt.Errorf("%w; %s", err, storageRemedy(c.broker.Usage(), c.source.Stream))
+	case errors.Is(err, jetstream.ErrUnsavedMessages):
+		return err
+	case err != nil && c.broker.ReleaseReserve():
+		err = l.set(ctx, r, saved)
+	}
+	if err == nil {
+		c.log.Info("changed the stream's "+l.name, "stream", c.source.Stream, "from", from, "to", l.wanted)
+	}
+	return err
+}
+
+// retry applies the pending limits after the engine has caught up. It returns when none is left, or
+// when ctx is canceled.
+func (c *limitChanger) retry(ctx context.Context, engine *exporter.Engine, saved stream.Position) {
+	const catchUpPoll = 100 * time.Millisecond
+	for wait := catchUpPoll; len(c.pending) > 0; {
+		select {
+		case <-ctx.Done():
+			return
+		case <-time.After(wait):
+		}
+		if !engine.Status().ServesKPIs() {
+			continue
+		}
+		wait = limitRetryInterval
+		if c.unsaved {
+			at, err := engine.SaveCheckpoint()
+			if err != nil && c.broker.ReleaseReserve() {
+				at, err = engine.SaveCheckpoint()
+			}
+			if err != nil {
+				continue // the engine has logged the error
+			}
+			saved = at
+		}
+		c.apply(ctx, saved)
 	}
 }

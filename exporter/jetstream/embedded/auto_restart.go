@@ -14,7 +14,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
-const superviseInterval = time.Second
+const (
+	superviseInterval = time.Second
+	probeSize         = 1 << 20 // a disk with less free space counts as full
+	assumedFreeSpace  = 1 << 40 // used if the free space is unknown; the NATS server assumes the same
+)
 
 // supervise restarts the NATS server if it rejects messages although the disk has room for them.
 // This happens in two cases. First, the server stops writing permanently after a failed write, for
@@ -77,7 +81,7 @@ func checkWritable(dir string) error {
 	if err != nil {
 		return errors.Join(err, os.Remove(name))
 	}
-	_, err = f.Write(make([]byte, 1<<20))
+	_, err = f.Write(make([]byte, probeSize))
 	return errors.Join(err, f.Sync(), f.Close(), os.Remove(name))
 }
 
@@ -86,7 +90,7 @@ type diskSpace struct{ used, free int64 }
 
 func measureSpace(dir string) (r diskSpace) {
 	_ = filepath.WalkDir(dir, func(_ string, f fs.DirEntry, err error) error {
-		if err != nil {
+		if err != nil || f.Name() == reserveName { // messages must not count on the reserved space
 			return nil
 		}
 		if info, err := f.Info(); err == nil && info.Mode().IsRegular() {
@@ -96,7 +100,7 @@ func measureSpace(dir string) (r diskSpace) {
 	})
 	var err error
 	if r.free, err = storage.FreeSpace(dir); err != nil {
-		r.free = 1 << 40 // the NATS server assumes the same default
+		r.free = assumedFreeSpace
 	}
 	return r
 }

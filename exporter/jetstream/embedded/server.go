@@ -38,6 +38,9 @@ type Config struct {
 
 	Mappings map[string]string // maps published subjects to stored subjects; may be nil
 
+	// MaxStreamBytes is the size limit that the caller is going to give to a stream, or 0.
+	MaxStreamBytes int64
+
 	space diskSpace // disk space at the last server start, from which the storage limit is derived
 }
 
@@ -45,6 +48,7 @@ type Config struct {
 // Config.NoSync is set.
 type Server struct {
 	lock storage.Lock // NATS does not lock its directory, and two servers would corrupt the streams
+	dir  string
 	log  *slog.Logger
 	stop sync.Once
 
@@ -74,6 +78,12 @@ func Start(ctx context.Context, c Config) (*Server, error) {
 	e, err := StartWithOptions(ctx, opts, c.Logger)
 	if err != nil {
 		return nil, err
+	}
+	if err := e.allowSmallerStream(ctx, c); err != nil {
+		return nil, errors.Join(err, e.Close())
+	}
+	if err := createReserve(c.StoreDir); err != nil {
+		e.log.Warn("failed to reserve disk space; the stream's limits cannot be changed while the disk is full", "err", err)
 	}
 	if err := e.allowBatches(ctx); err != nil {
 		e.log.Warn("failed to enable atomic batches on the embedded NATS server; storing events will be slower", "err", err)
@@ -168,7 +178,7 @@ func StartWithOptions(ctx context.Context, opts *server.Options, log *slog.Logge
 	if err != nil {
 		return nil, err
 	}
-	e := &Server{lock: lock, log: log}
+	e := &Server{lock: lock, dir: opts.StoreDir, log: log}
 	if log == nil {
 		e.log = slog.New(slog.DiscardHandler)
 	}

@@ -2789,6 +2789,71 @@ groups:
           module: exporter
           severity: critical
         isPaused: false
+      - uid: bot-receiver-down-storage
+        title: BotReceiverDown storage
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: last_over_time(bot_exporter_embedded_storage_usage_ratio[5m]) > 0.8
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 5m
+        missing_series_evals_to_resolve: 1
+        annotations:
+          __dashboardUid__: bot-exporter
+          __panelId__: "56"
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
+          description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
+          summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the embedded NATS server has used {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of its storage, and rejects new events when it is full.'
+        labels:
+          module: exporter
+          severity: warning
+          state: low_storage
+        isPaused: false
       - uid: bot-partition-missing
         title: BotPartitionMissing
         condition: C

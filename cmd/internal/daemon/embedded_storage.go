@@ -1,0 +1,93 @@
+package daemon
+
+import (
+	"context"
+	"fmt"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
+)
+
+// Units of sizes, as the flags understand them.
+const (
+	kilobyte = 1 << 10
+	megabyte = 1 << 20
+	gigabyte = 1 << 30
+)
+
+// formatSize rounds a size down to a value that a flag accepts, such as 17MB.
+func formatSize(n int64) string {
+	switch {
+	case n >= 10*gigabyte:
+		return fmt.Sprintf("%dGB", n/gigabyte)
+	case n >= megabyte:
+		return fmt.Sprintf("%dMB", n/megabyte)
+	default:
+		return fmt.Sprintf("%dKB", n/kilobyte)
+	}
+}
+
+// storageRemedy tells the user how to get more room on the embedded server.
+func storageRemedy(u embedded.Usage, streamName string) string {
+	const moreSpace = "free or add disk space, and restart the exporter"
+	if maxBytes := u.SuggestedMaxBytes(streamName); maxBytes >= megabyte {
+		return fmt.Sprintf("restart the exporter with --nats.create-max-bytes=%s, which removes the oldest events from the stream but "+
+			"keeps the totals; to keep all events, %s", formatSize(maxBytes), moreSpace)
+	}
+	return moreSpace
+}
+
+// storageProblem describes a shortage of storage on the embedded server. It returns nil if there is none.
+func storageProblem(u embedded.Usage, streamName string) *web.StorageProblem {
+	if u.Ratio() <= self.StorageWarningRatio {
+		return nil
+	}
+	return &web.StorageProblem{Full: u.Full, Used: formatSize(u.Used), Limit: formatSize(u.Limit), Remedy: storageRemedy(u, streamName)}
+}
+
+// logStorageProblems logs when the embedded server is running out of storage, and again when it has
+// run out. It returns when ctx is canceled.
+func (d *daemon) logStorageProblems(ctx context.Context, broker *embedded.Server) {
+	tick := time.NewTicker(time.Second)
+	defer tick.Stop()
+	var before *web.StorageProblem
+	for {
+		select {
+		case <-ctx.Done():
+			return
+		case <-tick.C:
+		}
+		p := storageProblem(broker.Usage(), d.source.Stream)
+		wasFull := before != nil && before.Full
+		switch {
+		case p == nil:
+		case p.Full && !wasFull:
+			d.log.Error("embedded NATS server is out of storage and rejects events", "used", p.Used, "limit", p.Limit, "advice", p.Remedy)
+		case before == nil:
+			d.log.Warn("embedded NATS server is running out of storage", "used", p.Used, "limit", p.Limit, "advice", p.Remedy)
+		}
+		before = p
+	}
+}
+
+// storageCollector exports the storage usage of the embedded server.
+type storageCollector struct{ broker *embedded.Server }
+
+// Describe implements prometheus.Collector.
+func (c storageCollector) Describe(ch chan<- *prometheus.Desc) { prometheus.DescribeByCollect(c, ch) }
+
+// Collect implements prometheus.Collector.
+func (c storageCollector) Collect(ch chan<- prometheus.Metric) {
+	send := func(d *metric.Def, value float64) {
+		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(d.Name, d.Help, nil, nil), prometheus.GaugeValue, value)
+	}
+	u := c.broker.Usage()
+	send(self.StorageUsed, float64(u.Used))
+	send(self.StorageLimit, float64(u.Limit))
+	send(self.StorageRatio, u.Ratio())
+}

@@ -1,0 +1,62 @@
+package embedded
+
+import (
+	"testing"
+
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/require"
+)
+
+func TestUsageCoversAllStreams(t *testing.T) {
+	t.Parallel()
+	e, err := Start(t.Context(), Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
+	require.NoError(t, err)
+	defer e.Close()
+	nc := dial(t, e.URL())
+	for _, c := range []jetstream.StreamConfig{
+		{Name: "CAPPED", MaxBytes: 1 << 20}, {Name: "SPANS"}, {Name: "REJECTING", MaxBytes: 2 << 20, Discard: jetstream.DiscardNew},
+	} {
+		_, err := api(t, nc).CreateStream(t.Context(), c)
+		require.NoError(t, err)
+		_, err = api(t, nc).Publish(t.Context(), c.Name, make([]byte, 1000))
+		require.NoError(t, err)
+	}
+	u := e.Usage()
+	require.Greater(t, u.Streams["SPANS"], int64(1000))
+	require.Equal(t, u.Streams["CAPPED"]+u.Streams["SPANS"]+u.Streams["REJECTING"], u.Used)
+	require.Equal(t, u.Streams["CAPPED"], u.capped)
+	require.EqualValues(t, 1<<20, u.reserved)
+	require.False(t, e.ReleaseReserve(), "the disk has room")
+
+	shutdown(e.NATS())
+	require.Zero(t, e.Usage().Ratio(), "a server that is restarting is not full")
+}
+
+func TestRatioLeavesOutStreamsThatCannotFillTheStorage(t *testing.T) {
+	t.Parallel()
+	for name, c := range map[string]struct {
+		usage Usage
+		want  float64
+	}{
+		"no size limit":               {Usage{Used: 85, Limit: 100}, 0.85},
+		"at a limit that fits":        {Usage{Used: 90, Limit: 100, capped: 90, reserved: 90}, 0},
+		"spans use the rest":          {Usage{Used: 99, Limit: 100, capped: 90, reserved: 90}, 0.9},
+		"spans leave too little room": {Usage{Used: 85, Limit: 100, capped: 70, reserved: 90}, 0.85},
+		"the limit does not fit":      {Usage{Used: 85, Limit: 100, capped: 85, reserved: 200}, 0.85},
+		"a write has failed":          {Usage{Used: 90, Limit: 100, capped: 90, reserved: 90, Full: true}, 1},
+	} {
+		require.InDelta(t, c.want, c.usage.Ratio(), 1e-9, name)
+	}
+}
+
+func TestSuggestedSizeLimitEndsTheWarning(t *testing.T) {
+	t.Parallel()
+	for _, spans := range []int64{0, 100, 400} {
+		u := Usage{Used: 900, Limit: 900, free: 300, Streams: map[string]int64{streamName: 900 - spans, "SPANS": spans}}
+		size := u.SuggestedMaxBytes(streamName)
+		require.Positive(t, size)
+		require.Less(t, Usage{Used: size + spans, Limit: 900, capped: size, reserved: size}.Ratio(), 0.6, spans)
+	}
+	mostlySpans := Usage{Used: 900, Limit: 900, free: 300, Streams: map[string]int64{streamName: 100, "SPANS": 800}}
+	require.Zero(t, mostlySpans.SuggestedMaxBytes(streamName))
+}
