@@ -16,8 +16,9 @@ import (
 
 // Retention gives access to the limits on the age and the total size of an existing stream's messages.
 type Retention struct {
-	js   jetstream.JetStream
-	info *jetstream.StreamInfo
+	js     jetstream.JetStream
+	stream jetstream.Stream
+	info   *jetstream.StreamInfo
 }
 
 // LookUpRetention reads the retention of a stream. It returns stream.ErrNoStream if the stream does
@@ -39,7 +40,7 @@ func LookUpRetention(ctx context.Context, nc *nats.Conn, api API, name string) (
 	if err != nil {
 		return Retention{}, fmt.Errorf("failed to look up stream %s: %w", name, err)
 	}
-	return Retention{js, s.CachedInfo()}, nil
+	return Retention{js, s, s.CachedInfo()}, nil
 }
 
 // MaxAge returns how long the stream keeps messages, or 0 if there is no limit.
@@ -90,27 +91,49 @@ func (r Retention) Set(ctx context.Context, maxAge time.Duration, saved stream.P
 // limit.
 func (r Retention) SetMaxBytes(ctx context.Context, maxBytes int64, saved stream.Position) error {
 	config := r.info.Config
-	deletes := maxBytes > 0 && r.info.State.Bytes > uint64(maxBytes)
-	// Half of the limit is left as room for the messages that arrive until the exporter has caught up.
-	if deletes && r.maxUnsavedBytes(saved) > uint64(maxBytes)/2 {
-		return ErrUnsavedMessages
+	if maxBytes > 0 && r.info.State.Bytes > uint64(maxBytes) {
+		// Half of the limit is left as room for the messages that arrive until the exporter has caught up.
+		if err := r.checkUnsavedFit(ctx, saved, maxBytes/2); err != nil {
+			return err
+		}
 	}
 	config.MaxBytes = cmp.Or(maxBytes, -1)
 	return r.update(ctx, config)
 }
 
-// maxUnsavedBytes returns an upper bound for the size of the messages after the position saved.
-func (r Retention) maxUnsavedBytes(saved stream.Position) uint64 {
+// checkUnsavedFit returns ErrUnsavedMessages unless the messages after the position saved are known
+// to take at most room bytes. NATS does not report the size of a range of messages, so each message
+// counts with the largest possible size until it has been read.
+func (r Retention) checkUnsavedFit(ctx context.Context, saved stream.Position, room int64) error {
+	const (
+		maxReads       = 10_000 // waiting for the next checkpoint is faster than reading more
+		recordOverhead = 34     // what the file store adds to each message
+		maxSubject     = 4 << 10
+	)
 	state := r.info.State
 	if !saved.Created.Equal(r.info.Created) || saved.Seq > state.LastSeq {
-		return state.Bytes // the checkpoint does not describe this stream
+		return ErrUnsavedMessages // the checkpoint does not describe this stream
 	}
 	largest := r.js.Conn().MaxPayload()
 	if limit := int64(r.info.Config.MaxMsgSize); limit > 0 {
 		largest = min(largest, limit)
 	}
-	const overhead = 4 << 10 // for the subject and the record's header
-	return min(state.Bytes, (state.LastSeq-saved.Seq)*uint64(largest+overhead))
+	largest += maxSubject + recordOverhead
+	unread := int64(state.LastSeq - saved.Seq)
+	if unread-maxReads > room/largest {
+		return ErrUnsavedMessages
+	}
+	for ; unread > room/largest; unread-- {
+		m, err := r.stream.GetMsg(ctx, saved.Seq+uint64(unread))
+		if err != nil {
+			return fmt.Errorf("%w: %w", ErrUnsavedMessages, err)
+		}
+		room -= int64((&nats.Msg{Subject: m.Subject, Header: m.Header, Data: m.Data}).Size()) + recordOverhead
+		if room < 0 {
+			return ErrUnsavedMessages
+		}
+	}
+	return nil
 }
 
 func (r Retention) update(ctx context.Context, config jetstream.StreamConfig) error {

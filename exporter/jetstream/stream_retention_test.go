@@ -64,7 +64,7 @@ func TestSmallerSizeLimitSparesUnsavedMessages(t *testing.T) {
 	require.ErrorIs(t, set(1<<60, 40), ErrLimitTooLarge)
 	require.EqualValues(t, 40, lookUp().info.State.Msgs)
 
-	require.NoError(t, set(1_000_000, 38), "the unsaved messages fit")
+	require.NoError(t, set(1_000_000, 31), "the unsaved messages fit")
 	require.EqualValues(t, 1_000_000, lookUp().MaxBytes())
 	require.EqualValues(t, 19, lookUp().info.State.Msgs)
 	require.NoError(t, set(0, 0))

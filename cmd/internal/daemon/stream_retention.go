@@ -25,8 +25,11 @@ const (
 		"changes an existing stream."
 )
 
-// limitRetryInterval is the time between attempts to change a limit. Each attempt may write a checkpoint.
-const limitRetryInterval = 10 * time.Second
+// The time between attempts to change a limit grows, because each attempt may write a checkpoint.
+const (
+	minLimitRetry = 100 * time.Millisecond
+	maxLimitRetry = 30 * time.Second
+)
 
 // streamLimit is a limit on the stream that the user has set with a flag.
 type streamLimit struct {
@@ -150,8 +153,7 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 // retry applies the pending limits after the engine has caught up. It returns when none is left, or
 // when ctx is canceled.
 func (c *limitChanger) retry(ctx context.Context, engine *exporter.Engine, saved stream.Position) {
-	const catchUpPoll = 100 * time.Millisecond
-	for wait := catchUpPoll; len(c.pending) > 0; {
+	for wait := minLimitRetry; len(c.pending) > 0; {
 		select {
 		case <-ctx.Done():
 			return
@@ -160,7 +162,7 @@ func (c *limitChanger) retry(ctx context.Context, engine *exporter.Engine, saved
 		if !engine.Status().ServesKPIs() {
 			continue
 		}
-		wait = limitRetryInterval
+		wait = min(2*wait, maxLimitRetry)
 		if c.unsaved {
 			at, err := engine.SaveCheckpoint()
 			if err != nil && c.broker.ReleaseReserve() {
