@@ -91,9 +91,7 @@ func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 	times := regexp.MustCompile(`(?m)^bot_events_total{kind="message.user"} (\d+) (\d+)$`)
 	code, out, log := runProgram(t, "", flags...)
 	require.Equal(t, 0, code, log)
-	// The last step follows the last event, because it has the outcome of the last chat.
-	require.Equal(t, [][]string{{"2", "1767139200"}, {"3", "1767225600"}, {"4", "1767312000"}, {"5", "1767398400"}, {"5", "1767484800"}},
-		submatches(times, out))
+	require.Equal(t, [][]string{{"2", "1767139200"}, {"3", "1767225600"}, {"4", "1767312000"}, {"5", "1767398400"}}, submatches(times, out))
 	require.Contains(t, log, "to include it, set --from")
 	require.Contains(t, log, "first_event=2000-01-01T00:00:00")
 	code, out, log = runProgram(t, "", append(flags, "--from=2000-01-01T00:00:00Z")...)
@@ -297,10 +295,7 @@ func TestBackfillBeginsAtZero(t *testing.T) {
 	text = strings.TrimSuffix(text, "\n# EOF\n")
 	last, err := strconv.ParseInt(text[strings.LastIndexByte(text, ' ')+1:], 10, 64)
 	require.NoError(t, err)
-	// The backfill command closes the last chats. In a replay, that takes a later event.
-	const later = `{"specversion":"1.0","id":"1","source":"/later","type":"bot.custom","time":"2026-03-10T00:00:00Z",` +
-		`"data":{"bot":"later","channel":"web","event":"later"}}`
-	_, total, _ := runProgram(t, readSample(t)+"\n"+later, "replay", "-")
+	_, total, _ := runProgram(t, "", "replay", sample)
 	data := t.TempDir()
 	p := startPrometheus(t, data, "", "--storage.tsdb.block-reload-interval=1s")
 	p.Ready()

@@ -46,9 +46,9 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 	flags := addInputFlags(cmd, "info", cli.AnalysisCommand{
 		From: "Start of the period to write. By default, the period starts at the first event, ignoring isolated events that are much " +
 			"older than the rest. " + report.TimeHelp,
-		To: "End of the period to write. Defaults to now, or for a file to the time at which its last chat closes. With " +
-			"--format=blocks, the last 3 hours before now are never written. " + toHelp + " If the value is the name of a format, this " +
-			"flag is equivalent to --format.",
+		To: "End of the period to write. Defaults to now for the stream, to the last event for an event file, and to the time at " +
+			"which the last chat closes for a chat log. With --format=blocks, the last 3 hours before now are never written. " + toHelp +
+			" If the value is the name of a format, this flag is equivalent to --format.",
 		Format: "Type of output. \"openmetrics\", the default, writes OpenMetrics text. \"blocks\" writes TSDB blocks to the data " +
 			"directory of Prometheus, which loads them within a minute. \"remote-write\" sends the samples with the Prometheus remote " +
 			"write protocol.",
@@ -74,6 +74,7 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 		if err := errors.Join(errs[:]...); err != nil {
 			return 2, err
 		}
+		b.hasEndFlag = end != ""
 		b.timeRange.OnGap = func(first, next time.Time) {
 			b.log.Warn("skipping a long period without events; to include it, set --from to the time of the first event",
 				"first_event", first.UTC(), "next_event", next.UTC())
@@ -141,7 +142,8 @@ func parseBackfillRange(step time.Duration, from, endFlag, end string, zone *tim
 type backfiller struct {
 	eventInput
 	timeRange    backfill.Range
-	end          time.Time // end of the history: the time up to which the stream was read, or the close of a file's last chat
+	end          time.Time // end of the history: the time up to which the stream was read, or a file's last event or timeout
+	hasEndFlag   bool      // the user has set the end of the period
 	labels       []backfill.Label
 	bot, channel string // filters; empty matches all
 	native       bool
@@ -160,10 +162,14 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	set.Restrict(b.bot, b.channel)
 	recorder, counting := backfill.Record(ctx, set, b.timeRange, align, dir)
 	defer recorder.Close()
-	end, err := b.readAndWarn(counting, set)
+	end, err := b.readEvents(counting, set)
 	if err != nil {
 		return err
 	}
+	if b.continuesAfterLastEvent() {
+		b.closeLastChats(set)
+	}
+	b.warnAboutLegacySettings(set)
 	if bots, _ := set.Bots(); len(bots) == 0 && b.bot+b.channel != "" {
 		return errNoMatch
 	}
@@ -193,6 +199,14 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 		b.log.Info("backfill is complete")
 	}
 	return nil
+}
+
+// continuesAfterLastEvent reports whether the history of a file includes the time in which its last chats time out, which can
+// take a day. Prometheus may have scraped that time already, so an event file continues only if the user asks for it. A chat log
+// always continues, because most of its chats get their outcome only from a timeout.
+func (b *backfiller) continuesAfterLastEvent() bool {
+	isChatLog := b.file != nil && b.file.Log != nil
+	return isChatLog || b.hasEndFlag
 }
 
 // prepareWrite logs how much will be written, and fails if the disk that holds dir has too little
