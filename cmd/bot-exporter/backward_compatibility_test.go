@@ -75,7 +75,7 @@ var releasedCommands = []struct{ name, variable, args, warning string }{
 	{"report to a spreadsheet", "", "report --events=EVENTS --from=2026-03-02 --output=DIR/week.xlsx", "week.xlsx, because xlsx is not a supported format"},
 	{"report to a PDF", "", "report --events=EVENTS --from=2026-03-02 --output=DIR/week.PDF", "week.PDF, because pdf is not a supported format"},
 	{"label like a matcher", "", "backfill --events=EVENTS --dry-run --step=1h --label=job=~x", "--label job=~x looks like a PromQL matcher"},
-	{"label with a comma", "", "backfill --events=EVENTS --dry-run --step=1h --label=job=x,bot=y", "everything after the first ="},
+	{"label with a comma", "", "backfill --events=EVENTS --dry-run --step=1h --label=job=x,job=y", "everything after the first ="},
 	{"variable named like --role", "BOT_EXPORTER_ROLE=primary", "replay EVENTS", ""},
 	{"variable named like --column", "BOT_EXPORTER_COLUMN=2", "chats --events=EVENTS", ""},
 	{"variable named like --date-order", "BOT_EXPORTER_DATE_ORDER=iso", "chats --events=EVENTS", ""},

@@ -25,8 +25,8 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 		"Use this command to fill in a period during which Prometheus did not scrape the exporter. It processes all events "+
 		"in the NATS stream, or in a file, and writes the samples that Prometheus would have scraped.")
 	labels := cmd.Flag("label", "Label to add to every series. Can be repeated. Set the same job and instance labels that "+
-		"Prometheus adds when it scrapes the exporter, so that historical and scraped samples belong to the same series.").
-		PlaceHolder("NAME=VALUE").Strings()
+		"Prometheus adds when it scrapes the exporter, so that historical and scraped samples belong to the same series. If a metric "+
+		"has a label of the same name, it keeps its own value, as in a scrape with honor_labels.").PlaceHolder("NAME=VALUE").Strings()
 	step := cmd.Flag("step", "Interval between the samples of a series. Must be a whole number of seconds. With an "+
 		"interval of 5m or more, graphs in Prometheus have gaps.").Default("1m").
 		Duration()

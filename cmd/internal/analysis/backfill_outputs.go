@@ -151,7 +151,7 @@ func (b *backfiller) warnAboutOverlap(h *backfill.History) {
 		return
 	}
 	selector := ""
-	for _, l := range b.labels {
+	for _, l := range backfill.TargetLabelsOf(collectors.Events, b.labels) {
 		selector += fmt.Sprintf(",%s=%q", l.Name, l.Value)
 	}
 	b.log.Warn("cannot check for existing samples, and an overlap would inflate totals; if the query shown finds scraped "+

@@ -12,7 +12,6 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
@@ -88,15 +87,6 @@ func splitLabels(list []string) (all []Label, warnings []string, err error) {
 
 // mergeLabels validates the given labels, and returns them together with the constant ones, sorted by name.
 func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
-	reserved := map[string]bool{model.MetricNameLabel: true, model.BucketLabel: true}
-	catalog := collectors.Catalog()
-	for i := range catalog {
-		for _, d := range catalog[i].Defs {
-			for _, name := range d.LabelNames() {
-				reserved[name] = true
-			}
-		}
-	}
 	var all []Label
 	seen := map[string]bool{}
 	for name, value := range constant {
@@ -108,8 +98,8 @@ func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
 			return nil, fmt.Errorf("label %s has an empty value; set a value or remove the label", l.Name)
 		case !model.LegacyValidation.IsValidLabelName(l.Name):
 			return nil, fmt.Errorf("%q is not a valid label name", l.Name)
-		case reserved[l.Name]:
-			return nil, fmt.Errorf("label name %s is already used by the metrics", l.Name)
+		case l.Name == model.MetricNameLabel, l.Name == model.BucketLabel:
+			return nil, fmt.Errorf("label name %s is reserved by Prometheus", l.Name)
 		case seen[l.Name]:
 			return nil, fmt.Errorf("label %s is set more than once", l.Name)
 		}
@@ -145,10 +135,17 @@ func formatBound(v float64) string {
 	return text
 }
 
+// TargetLabelsOf returns the target labels that the series of a metric get. As in a scrape with honor_labels, the metric's own
+// label wins even if its value is empty. Filling in an empty value could give two series the same labels.
+func TargetLabelsOf(d *metric.Def, target []Label) []Label {
+	own := d.LabelNames()
+	return slices.DeleteFunc(slices.Clone(target), func(l Label) bool { return slices.Contains(own, l.Name) })
+}
+
 // labelsOf returns the sorted labels of a series, including the target labels but not __name__ and
 // le.
 func labelsOf(d *metric.Def, values []string, target []Label) []Label {
-	list := slices.Clone(target)
+	list := TargetLabelsOf(d, target)
 	for i, l := range d.Labels {
 		if values[i] != "" { // an empty value is equivalent to a missing label
 			list = append(list, Label{Name: l.Name, Value: values[i]})

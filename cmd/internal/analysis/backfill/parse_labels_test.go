@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
@@ -60,7 +61,7 @@ func TestQuestionableLabelsKeepTheirValueWithAWarning(t *testing.T) {
 		`job= `:             {`[{job  }]`, `--label job has the blank value " "`},
 		`job=""`:            {`[{job ""}]`, `everything after the first = of each --label as the value`},
 		`job="x`:            {`[{job "x}]`, `everything after the first =`},
-		`job=x,bot=shop`:    {`[{job x,bot=shop}]`, `label name bot is already used by the metrics; using everything after the first =`},
+		`job=x,le=5`:        {`[{job x,le=5}]`, `label name le is reserved by Prometheus; using everything after the first =`},
 		`job=x,job=y`:       {`[{job x,job=y}]`, `which gives {job="x,job=y"}`},
 	} {
 		t.Run(text, func(t *testing.T) {
@@ -104,10 +105,9 @@ func TestInvalidLabelsAreRejected(t *testing.T) {
 	for text, want := range map[string]string{
 		`job`:            `expected name=value, such as job=bot-exporter, but got "job"`,
 		`{job="x"`:       `"{job" is not a valid label name`,
-		`le=5`:           `label name le is already used by the metrics`,
-		`window=1d`:      `label name window is already used by the metrics`,
+		`le=5`:           `label name le is reserved by Prometheus`,
 		`partition=2`:    `label partition is set more than once`,
-		`__name__=bot_x`: `label name __name__ is already used by the metrics`,
+		`__name__=bot_x`: `label name __name__ is reserved by Prometheus`,
 	} {
 		t.Run(text, func(t *testing.T) {
 			_, err := ParseLabels(map[string]string{"partition": "1"}, []string{text}, failOnWarning(t))
@@ -117,4 +117,15 @@ func TestInvalidLabelsAreRejected(t *testing.T) {
 	all, err := ParseLabels(map[string]string{"partition": "1"}, []string{"job=x", "a=b"}, failOnWarning(t))
 	require.NoError(t, err)
 	require.Equal(t, []Label{{Name: "a", Value: "b"}, {Name: "job", Value: "x"}, {Name: "partition", Value: "1"}}, all)
+}
+
+func TestEveryLabelNameOfAMetricIsAccepted(t *testing.T) {
+	for _, module := range collectors.Catalog() {
+		for _, d := range module.Defs {
+			for _, name := range d.LabelNames() {
+				_, err := ParseLabels(nil, []string{name + "=x"}, failOnWarning(t))
+				require.NoError(t, err)
+			}
+		}
+	}
 }

@@ -54,11 +54,15 @@ func (h *History) Reconcile(ctx context.Context, dir string, target []Label, unt
 	for i := range h.families {
 		fam, reader := &h.families[i], h.newFamilyReader(i)
 		fam.joins = make([]join, len(fam.labels))
-		first, err := db.firstSamples(ctx, fam.Def, target, after)
+		matchers := TargetLabelsOf(fam.Def, target)
+		first, err := db.firstSamples(ctx, fam.Def, matchers, after)
 		if err != nil {
 			return false, err
 		}
-		found = found || len(first) > 0
+		// A metric that overrides a target label cannot confirm that the label has the right value.
+		if len(first) > 0 && len(matchers) == len(target) {
+			found = true
+		}
 		metricStart := earliestSample(fam.Def, first)
 		for k, values := range fam.labels {
 			next := findContinuation(fam.Def, labelsOf(fam.Def, values, target), first, metricStart)
@@ -124,7 +128,8 @@ func (h *History) checkNoConflicts(ctx context.Context, db *dataDir, target []La
 			return at%1000 == 0 && values[max(k-1, 0)] <= v && v <= values[k]
 		}
 		series := partsOf(fam.Def)[0].labels(labelsOf(fam.Def, fam.labels[0], target))
-		err = db.eachSeries(ctx, fam.Def.Name, target, times[0], func(l labels.Labels, samples iter.Seq2[int64, float64]) {
+		matchers := TargetLabelsOf(fam.Def, target)
+		err = db.eachSeries(ctx, fam.Def.Name, matchers, times[0], func(l labels.Labels, samples iter.Seq2[int64, float64]) {
 			for at, v := range samples {
 				if at >= earliest || at > times[len(times)-1] || !labels.Equal(l, series) {
 					return
