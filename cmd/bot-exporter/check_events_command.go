@@ -58,7 +58,8 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 	last := cmd.Flag("last", "Number of messages to read from the end of the stream, not counting ticks. Applies only with --nats.").
 		Default("1000").Uint64()
 	follow := cmd.Flag("follow", "How long to keep reading new messages, such as 5m. Requires --nats.").Default("0s").Duration()
-	strict := cmd.Flag("strict", "Also exit with 1 if there are hints about accepted events, except for hints about the segment.").Bool()
+	strict := cmd.Flag("strict", "Also exit with 1 on hints about misspelled or misplaced fields, repeated event IDs, IDs such as null "+
+		"or {{id}}, and implausible durations, token counts, errors or environments. Other hints never make the command fail.").Bool()
 	explainEach := cmd.Flag("explain",
 		"Show the effect of each event, such as opening a chat or replying to the user. Also list likely mistakes and the dashboard "+
 			"panels that would stay empty.").Bool()
@@ -112,8 +113,9 @@ type checker struct {
 	out                     io.Writer
 	json                    *checkJSON // collects the output instead of out; nil unless the format is JSON
 	events, rejected, hints int
-	advisories              int  // number of the hints that never make the command fail
-	strict                  bool // hints make the command fail
+	strict                  bool   // hints with lint.Finding.Strict make the command fail
+	firstStrictHint         string // with its position; empty if there is none
+	hasAdvisoryHint         bool
 	filter                  eventFilter
 	kpis                    collectors.Config
 	writeErr                error // the first failure to write to out
@@ -157,7 +159,19 @@ func (c *checker) run(w io.Writer, format string, check func() error) error {
 }
 
 // failed reports whether the findings make the command exit with 1.
-func (c *checker) failed() bool { return c.rejected > 0 || c.strict && c.hints > c.advisories }
+func (c *checker) failed() bool { return c.rejected > 0 || c.failedOnHint() }
+
+func (c *checker) failedOnHint() bool { return c.strict && c.firstStrictHint != "" }
+
+// countHint adds a hint to the totals.
+func (c *checker) countHint(where position, hint lint.Finding) {
+	c.hints++
+	if !hint.Strict {
+		c.hasAdvisoryHint = true
+	} else if c.firstStrictHint == "" {
+		c.firstStrictHint = where.String() + ": " + hint.String()
+	}
+}
 
 // checkEvents checks the events of a file in the order in which they appear.
 func (c *checker) checkEvents(in io.Reader) error {
@@ -224,10 +238,7 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 			c.rejected += max(1, int(f.Refused))
 			c.events += max(1, int(f.Refused)) - 1
 		} else {
-			c.hints++
-		}
-		if f.Advisory {
-			c.advisories++
+			c.countHint(where, f)
 		}
 	}
 	if c.seen != nil && reject == nil {
@@ -237,8 +248,10 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 	}
 	stored := c.clock.Stored(m, &e, reject)
 	if reject == nil {
-		shared := c.sharedIDs.check(&e, stored)
-		findings, c.hints = append(findings, shared...), c.hints+len(shared)
+		for _, hint := range c.sharedIDs.check(&e, stored) {
+			c.countHint(where, hint)
+			findings = append(findings, hint)
+		}
 	}
 	c.report(where, stored, &e, reject, findings)
 	return e, valid

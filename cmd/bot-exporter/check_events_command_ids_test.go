@@ -39,9 +39,9 @@ func TestCheckHintsAtIDsThatAreNotIDs(t *testing.T) {
 				require.NoError(t, err)
 			}
 			for _, input := range []string{"-", fmt.Sprintf("--nats --nats.url=%s --last=%d", url, len(lines(events)))} {
-				for flag, want := range map[string]int{"": 0, "--explain": 0, "--strict": 1} {
+				for _, flag := range []string{"", "--explain", "--strict"} {
 					code, out, _ := runProgram(t, events, strings.Fields("check "+flag+" "+input)...)
-					require.Equal(t, want, code, "%s %s", flag, input)
+					require.Zero(t, code, "%s %s", flag, input)
 					require.Equal(t, 1, strings.Count(out, "hint: "+hint), out)
 					require.NotContains(t, out, "No problems found")
 				}

@@ -77,6 +77,9 @@ func (c *checker) printTotals(w io.Writer) {
 			fmt.Fprintf(w, "warning for replay, report and backfill: %s\n", text)
 		}
 	}
+	if c.failedOnHint() && c.hasAdvisoryHint { // The two kinds of hints look alike.
+		fmt.Fprintf(w, "the first hint that makes --strict fail is in %s\n", strings.Map(metric.Printable, c.firstStrictHint))
+	}
 	totals := fmt.Sprintf("%s, %d rejected, %s", cli.Plural(c.events, "event"), c.rejected, cli.Plural(c.hints, "hint"))
 	if c.table != nil {
 		totals = c.tableTotals()

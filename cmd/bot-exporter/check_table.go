@@ -19,47 +19,52 @@ func (c *checker) checkTable(log *chatlog.Log) error {
 		c.printLine("%s", line)
 	}
 	for _, text := range log.Summary.Warnings {
-		c.hints++
-		c.printFinding(position{}, lint.Finding{Text: text})
+		hint := lint.Finding{Text: text}
+		c.countHint(position{}, hint)
+		c.printFinding(position{}, hint)
 	}
 	if c.explainEach {
 		c.explainer = explain.NewForTable(c.kpis)
 	}
-	reported := map[string]bool{}
+	reported := map[lint.Finding]bool{}
 	return log.Each(func(line int, e *event.Event) error {
 		if !c.filter.matches(e, e.Time) {
 			return nil
 		}
 		c.events++
+		where := position{Line: line}
 		var hints []lint.Finding
-		for _, text := range c.tableHints(e) {
-			if !reported[text] {
-				reported[text] = true
-				hints = append(hints, lint.Finding{Text: text})
+		for _, hint := range c.tableHints(e) {
+			if !reported[hint] {
+				reported[hint] = true
+				c.countHint(where, hint)
+				hints = append(hints, hint)
 			}
 		}
-		c.hints += len(hints)
-		c.report(position{Line: line}, e.Time, e, nil, hints)
+		c.report(where, e.Time, e, nil, hints)
 		return nil
 	})
 }
 
 // tableHints describes the IDs of an event that probably do not identify a chat or a user. The texts never quote a cell, because
 // a wrongly chosen column can hold message text.
-func (c *checker) tableHints(e *event.Event) (texts []string) {
-	add := func(field, problem string) {
-		if meaning := strings.TrimPrefix(field, "data."); meaning == "chat" || meaning == "user" {
-			texts = append(texts, fmt.Sprintf("the %[1]s column %[2]s, so unrelated rows are counted as one %[1]s; if another column "+
-				"identifies the %[1]s, add --column=%[1]s=NAME", meaning, problem))
+func (c *checker) tableHints(e *event.Event) (hints []lint.Finding) {
+	reword := func(hint lint.Finding, problem string) {
+		meaning := strings.TrimPrefix(hint.Field, "data.")
+		if meaning != "chat" && meaning != "user" {
+			return
 		}
+		text := fmt.Sprintf("the %[1]s column %[2]s, so unrelated rows are counted as one %[1]s; if another column "+
+			"identifies the %[1]s, add --column=%[1]s=NAME", meaning, problem)
+		hints = append(hints, lint.Finding{Text: text, Strict: hint.Strict})
 	}
 	for _, bad := range lint.AppendBadIDs(nil, e) {
-		add(bad.Field, "contains a placeholder instead of an ID")
+		reword(bad.Finding(), "contains a placeholder instead of an ID")
 	}
 	for _, shared := range c.sharedIDs.check(e, e.Time) {
-		add(shared.Field, "has a value that many people appear to share")
+		reword(shared, "has a value that many people appear to share")
 	}
-	return texts
+	return hints
 }
 
 // printMissingColumns names the optional columns that the table lacks, and the results that depend on them.

@@ -181,6 +181,7 @@ asyncio.run(main())
 		require.Equal(t, (&event.Event{ID: envelope.ID, Source: envelope.Source}).MessageID(), published[2])
 		code, findings, _ := runProgram(t, published[1], "check", "--strict", "-")
 		require.Zero(t, code, findings)
+		require.Empty(t, findings)
 		return published
 	}
 	publish()

@@ -116,7 +116,7 @@ func TestFixturesProduceGoldenEventsAndKPIs(t *testing.T) {
 }
 
 // testBridge sends a platform's sample webhooks to its bridge. The resulting events and KPIs must
-// match the golden files, and the events must pass "check --strict". Sending the webhooks again
+// match the golden files, and the events must pass "check" without hints. Sending the webhooks again
 // must produce the same event IDs. Invalid requests must become dead letters.
 func testBridge(t *testing.T, p *platform) {
 	b := startBroker(t)
@@ -144,7 +144,7 @@ func testBridge(t *testing.T, p *platform) {
 	golden.File(t, filepath.Join(p.name, "events.ndjson"), lines.String())
 	file := filepath.Join(t.TempDir(), "events.ndjson")
 	require.NoError(t, os.WriteFile(file, lines.Bytes(), 0o600))
-	proctest.Run(t, exec.Command(proctest.Program(t), "check", "--strict", file))
+	assert.NotContains(t, proctest.Run(t, exec.Command(proctest.Program(t), "check", file)), "hint: ")
 	golden.File(t, filepath.Join(p.name, "kpis.txt"), kpis(t, file))
 
 	for _, body := range fixtures(t, p.name) {

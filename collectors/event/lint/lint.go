@@ -28,9 +28,9 @@ type Finding struct {
 	Field   string       // path of the field, such as data.bot; empty if no field is at fault
 	Text    string       // the explanation: one sentence without the final period
 	Refused uint64       // number of events that the HTTP receiver rejected, if the message is its report of them
-	// Advisory marks a hint that must not make a check fail. Hints about the segment are advisory, because
-	// releases up to 0.4.0 accepted that key and similar keys with any value.
-	Advisory bool
+	// Strict marks a hint that makes "check --strict" fail. Only the hints of release 0.4.0 have it. Leave it unset on a new
+	// hint, which would otherwise fail the CI jobs of users whose events have not changed.
+	Strict bool
 }
 
 func (f Finding) String() string {
@@ -100,10 +100,10 @@ func (x *Linter) Message(location string, header map[string][]string, payload []
 		x.seen[e.MessageID()] = firstSeen{location, e.Kind, e.Time}
 	case ok && (previous.kind != e.Kind || previous.time != e.Time):
 		hints = append(hints, Finding{Field: "id", Text: fmt.Sprintf("and source are the same as in %s, but the type or time differs, "+
-			"so only one of the two events is counted; give each event a unique id", previous.location)})
+			"so only one of the two events is counted; give each event a unique id", previous.location), Strict: true})
 	case ok:
 		hints = append(hints, Finding{Field: "id", Text: fmt.Sprintf("and source are the same as in %s, so this event is a duplicate "+
-			"and is counted only once", previous.location)})
+			"and is counted only once", previous.location), Strict: true})
 	}
 	return e, hints
 }
@@ -146,8 +146,8 @@ var successWords = []string{"none", "null", "nil", "undefined", "ok", "success",
 // suspiciousValues returns hints about values that are valid but probably not what the sender
 // intended.
 func suspiciousValues(e *event.Event) (found []Finding) {
-	hint := func(field, format string, args ...any) {
-		found = append(found, Finding{Field: field, Text: fmt.Sprintf(format, args...)})
+	strictHint := func(field, format string, args ...any) {
+		found = append(found, Finding{Field: field, Text: fmt.Sprintf(format, args...), Strict: true})
 	}
 	for _, bad := range AppendBadIDs(nil, e) {
 		if bad.Problem == Template { // the template helps to find the faulty code
@@ -157,24 +157,24 @@ func suspiciousValues(e *event.Event) (found []Finding) {
 		}
 	}
 	if took := time.Duration(e.Duration); e.HasDuration && took > maxPlausibleDuration {
-		hint("data.duration", "is %s, which is unusually long for a call; check that the value is in seconds, not milliseconds",
+		strictHint("data.duration", "is %s, which is unusually long for a call; check that the value is in seconds, not milliseconds",
 			took.Round(time.Second))
 	}
 	if e.HasDuration && e.HasFirstChunk && e.FirstChunk > e.Duration {
-		hint("data.time_to_first_chunk", "is greater than data.duration; measure both in seconds from the start of the call")
+		strictHint("data.time_to_first_chunk", "is greater than data.duration; measure both in seconds from the start of the call")
 	}
 	if slices.Contains(successWords, strings.ToLower(e.Error)) {
-		hint("data.error", "is %q, so the call is counted as failed; omit the field if the call succeeded", e.Error)
+		strictHint("data.error", "is %q, so the call is counted as failed; omit the field if the call succeeded", e.Error)
 	}
 	if cached := e.Tokens.CacheRead + e.Tokens.CacheWrite; cached > e.Tokens.Input {
-		hint("data.input_tokens",
+		strictHint("data.input_tokens",
 			"is less than the sum of data.cache_read_tokens and data.cache_write_tokens; include cached tokens in data.input_tokens")
 	}
 	if e.Tokens.Reasoning > e.Tokens.Output {
-		hint("data.output_tokens", "is less than data.reasoning_tokens; include reasoning tokens in data.output_tokens")
+		strictHint("data.output_tokens", "is less than data.reasoning_tokens; include reasoning tokens in data.output_tokens")
 	}
 	if !e.IsTest() && strings.HasPrefix(strings.ToLower(e.Env), "test") {
-		hint("data.env", "is %q, so the event is counted as real traffic; to mark test traffic, use exactly \"test\"", e.Env)
+		strictHint("data.env", "is %q, so the event is counted as real traffic; to mark test traffic, use exactly \"test\"", e.Env)
 	}
 	return found
 }

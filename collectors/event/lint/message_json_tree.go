@@ -143,13 +143,15 @@ func (m message) ignoredFields(k event.Kind) (hints []Finding) {
 			case slices.Contains(ofKind, key):
 			case strings.EqualFold(key, "segments"): // the number of parts of a text message, not a misspelling
 			case slices.Contains(known, key) && k != event.None:
-				hints = append(hints, Finding{Field: path, Text: fmt.Sprintf("is ignored because %s events do not have this field", k)})
+				hints = append(hints, Finding{
+					Field: path, Text: fmt.Sprintf("is ignored because %s events do not have this field", k), Strict: isStrictField(key),
+				})
 			default:
 				i := slices.IndexFunc(ofKind, func(name string) bool { return object[name] == nil && spelling.Similar(key, name) })
 				wrong, wellKnown := event.LookupMisnamed(k, key)
 				if i >= 0 {
 					hints = append(hints, Finding{
-						Field: path, Text: fmt.Sprintf("is unknown and ignored; did you mean %s?", ofKind[i]), Advisory: in+"."+ofKind[i] == segmentPath,
+						Field: path, Text: fmt.Sprintf("is unknown and ignored; did you mean %s?", ofKind[i]), Strict: isStrictField(ofKind[i]),
 					})
 				} else if wellKnown && in == "data" && (wrong.Field == "" || object[wrong.Field] == nil) {
 					hints = append(hints, MisnamedFinding(wrong))

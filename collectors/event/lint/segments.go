@@ -19,7 +19,7 @@ func IsEmailAddress(value string) bool { return emailAddress.MatchString(value) 
 // a segment that may identify a person.
 func (x *Linter) segmentHints(e *event.Event) (hints []Finding) {
 	hint := func(format string, args ...any) {
-		hints = append(hints, Finding{Field: segmentPath, Text: fmt.Sprintf(format, args...), Advisory: true})
+		hints = append(hints, Finding{Field: segmentPath, Text: fmt.Sprintf(format, args...)})
 	}
 	const useGroup = "the segment becomes a label value, so send the name of a customer, plan or region instead"
 	switch {

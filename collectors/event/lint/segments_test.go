@@ -45,7 +45,7 @@ func TestHintsAboutTheSegmentAreAdvisory(t *testing.T) {
 			}
 			require.Len(t, findings, 1)
 			require.Contains(t, findings[0].String(), want)
-			require.True(t, findings[0].Advisory)
+			require.False(t, findings[0].Strict)
 		})
 	}
 }

@@ -104,7 +104,7 @@ func TestSegmentsOfSingleUsersArePointedOut(t *testing.T) {
 	}
 	require.Contains(t, summary(26).Columns, Column{Meaning: "segment", Name: "tenant"})
 	require.Contains(t, summary(27).Columns, Column{Meaning: "segment", Name: "tenant", Note: personalSegmentsNote})
-	require.Empty(t, summary(27).Warnings, "a warning would make check --strict fail on a table that it accepted before")
+	require.Empty(t, summary(27).Warnings)
 	require.Empty(t, summary(26, "column segment=tenant").Warnings)
 	require.Len(t, summary(27, "column segment=tenant").Warnings, 1)
 }

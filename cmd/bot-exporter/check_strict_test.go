@@ -1,0 +1,30 @@
+package main
+
+import (
+	"testing"
+
+	"github.com/stretchr/testify/require"
+)
+
+func TestStrictCheckPassesWithHintsAddedAfterRelease040(t *testing.T) {
+	for name, input := range map[string]string{
+		"event":      chatsWith(1, `"user":"anonymous","text":"Hello"`, `"message":"m-#"`),
+		"shared IDs": chatsWith(30, `"user":"web-1"`, `"message":"m-#"`),
+		"traces":     tracedTurn(1, "session.id", "default", "user.id", "u-1"),
+		"chat log":   "session_id,timestamp,role,text\ndefault,2026-03-09T10:00:00Z,user,hi\ndefault,2026-03-09T10:00:01Z,bot,hello\n",
+	} {
+		t.Run(name, func(t *testing.T) {
+			result := runJSON[checkDocument](t, 0, input, "check", "--strict", "--chats=shop", "-")
+			require.Positive(t, result.Totals["hints"])
+			require.True(t, result.OK)
+		})
+	}
+}
+
+func TestStrictCheckNamesTheHintThatMakesItFail(t *testing.T) {
+	events := chatsWith(1, `"user":"anonymous"`, `"fallbak":true`)
+	code, _, stderr := runProgram(t, events, "check", "--strict", "-")
+	require.Equal(t, 1, code)
+	require.Contains(t, stderr, "the first hint that makes --strict fail is in line 2: hint: data.fallbak is unknown")
+	require.False(t, runJSON[checkDocument](t, 1, events, "check", "--strict", "-").OK)
+}
