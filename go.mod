@@ -37,7 +37,7 @@ require (
 	go.yaml.in/yaml/v3 v3.0.5 // configuration files
 	golang.org/x/crypto v0.58.0 // tests: password hashes for web.yml
 	golang.org/x/sync v0.24.0 // a weighted semaphore that limits the memory for decompression
-	golang.org/x/sys v0.49.0 // tests: network namespaces and terminals
+	golang.org/x/sys v0.49.0 // access control lists of output files; tests: network namespaces and terminals
 	golang.org/x/text v0.43.0 // UTF-16 files, and Unicode normalization of user IDs to erase
 	golang.org/x/tools v0.51.0 // tests: txtar archives
 	google.golang.org/grpc v1.83.2 // tests: a client for OTLP over gRPC

@@ -16,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/backfill"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/outputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
@@ -120,8 +121,8 @@ var compressionRatio = map[string]int64{".gz": 25, ".zst": 50}
 // temporary directory if the output is not a regular file.
 func (b *backfiller) toFile(ctx context.Context, name string) error {
 	size, dir := byteCounter{}, ""
-	if info, err := os.Stat(name); !b.dryRun && name != "-" && (err != nil || info.Mode().IsRegular()) {
-		dir = filepath.Dir(name)
+	if !b.dryRun && name != "-" {
+		dir = outputfile.Dir(name)
 	}
 	write := func(w io.Writer) error {
 		return b.run(ctx, 0, dir, &size, func(h *backfill.History) error {

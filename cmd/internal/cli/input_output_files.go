@@ -11,6 +11,7 @@ import (
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/outputfile"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
@@ -84,10 +85,8 @@ func (p *pipedInput) Close() error {
 	return errors.Join(p.PipeReader.Close(), p.file.Close())
 }
 
-// WithOutput calls f with a writer for the named file. If the name is "-", f gets the writer out,
-// which is usually standard output. The data is compressed if the name ends in .gz or .zst. A
-// regular file is replaced atomically, and only if f succeeds. Other files, such as pipes, are
-// written directly.
+// WithOutput calls f with a writer for the named file, which it writes with [outputfile.Write]. If the name is "-", f gets the
+// writer out, which is usually standard output. The data is compressed if the name ends in .gz or .zst.
 func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 	info, err := os.Stat(name)
 	switch {
@@ -97,24 +96,16 @@ func WithOutput(name string, out io.Writer, f func(io.Writer) error) error {
 		return errors.New("--output must be a file path, or - for standard output")
 	case err == nil && info.IsDir():
 		return fmt.Errorf("--output=%s is a directory; expected a file path", name)
-	case err == nil && !info.Mode().IsRegular():
-		file, err := os.OpenFile(name, os.O_WRONLY, 0)
-		if err != nil {
-			return err
-		}
-		return errors.Join(WithCompression(name, file, f), file.Close())
 	}
-	// Remove any existing temporary file. It may be left over from a killed run, or be a symlink
-	// planted to redirect the write.
-	_ = os.Remove(name + ".tmp")
-	file, err := os.OpenFile(name+".tmp", os.O_WRONLY|os.O_CREATE|os.O_EXCL, 0o666) //nolint:gosec // the umask applies, as for any output
-	if err != nil {
-		return fmt.Errorf("--output=%s: failed to create the file: %w", name, errors.Unwrap(err))
+	opened := false
+	err = outputfile.Write(name, func(file *os.File) error {
+		opened = true
+		return WithCompression(name, file, f)
+	})
+	if err != nil && !opened {
+		return fmt.Errorf("--output=%s: %w", name, err)
 	}
-	if err := errors.Join(WithCompression(name, file, f), file.Close()); err != nil {
-		return errors.Join(err, os.Remove(file.Name()))
-	}
-	return os.Rename(file.Name(), name)
+	return err
 }
 
 // WithCompression calls f with a writer that compresses the data according to the file name's

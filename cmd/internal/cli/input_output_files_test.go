@@ -51,13 +51,13 @@ func TestOutputIsWrittenAtomically(t *testing.T) {
 	write := func(w io.Writer) error { _, err := io.WriteString(w, "text"); return err }
 	other := filepath.Join(t.TempDir(), "other")
 	require.NoError(t, os.WriteFile(other, []byte("unrelated content"), 0o600))
-	require.NoError(t, os.Symlink(other, name+".tmp")) // A symlink at the temporary file's path must not be followed.
+	require.NoError(t, os.Symlink(other, name+".tmp"))
 	require.NoError(t, WithOutput(name, nil, func(w io.Writer) error {
 		require.NoFileExists(t, name)
 		return write(w)
 	}))
 	require.ErrorIs(t, WithOutput(name, nil, func(w io.Writer) error { return errors.Join(write(w), write(w), failed) }), failed)
-	for path, want := range map[string]string{name: "text", other: "unrelated content"} {
+	for path, want := range map[string]string{name: "text", name + ".tmp": "unrelated content"} {
 		text, err := os.ReadFile(path)
 		require.NoError(t, err)
 		require.Equal(t, want, string(text), path)
@@ -78,5 +78,5 @@ func TestOutputIsWrittenAtomically(t *testing.T) {
 	require.NoError(t, <-done)
 	left, err = os.ReadDir(dir)
 	require.NoError(t, err)
-	require.Len(t, left, 2)
+	require.Len(t, left, 3, "only the two outputs and the unrelated link may exist")
 }

@@ -7,7 +7,7 @@ import (
 	"os"
 	"time"
 
-	"github.com/prometheus/prometheus/tsdb/fileutil"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/outputfile"
 )
 
 // ResumeState records in a file how far a backfill has progressed, so that an interrupted run can
@@ -46,13 +46,12 @@ func (m *ResumeState) Set(until time.Time) error {
 	if err != nil {
 		return err
 	}
-	f, err := os.Create(m.path + ".tmp")
+	err = outputfile.Write(m.path, func(file *os.File) error {
+		_, err := file.Write(append(text, '\n'))
+		return errors.Join(err, file.Sync())
+	})
 	if err != nil {
-		return err
+		return fmt.Errorf("--resume-file=%s: %w", m.path, err)
 	}
-	_, err = f.Write(append(text, '\n'))
-	if err := errors.Join(err, f.Sync(), f.Close()); err != nil {
-		return err
-	}
-	return fileutil.Rename(f.Name(), m.path)
+	return nil
 }

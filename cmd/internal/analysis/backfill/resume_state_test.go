@@ -1,8 +1,10 @@
 package backfill
 
 import (
+	"os"
 	"path/filepath"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -20,4 +22,16 @@ func TestResumeStateBelongsToOneTarget(t *testing.T) {
 	require.WithinDuration(t, scenario.Start, m.Until, 0)
 	_, err = OpenResumeState(path, "b")
 	require.ErrorContains(t, err, path+" was written by a backfill with different settings (a")
+}
+
+func TestResumeStateIsSavedThroughALinkAndLeavesOtherFilesAlone(t *testing.T) {
+	dir := t.TempDir()
+	link := filepath.Join(dir, "link")
+	require.NoError(t, os.Symlink("state", link))
+	require.NoError(t, os.WriteFile(link+".tmp", nil, 0o600))
+	state, err := OpenResumeState(link, "target")
+	require.NoError(t, err)
+	require.NoError(t, state.Set(time.Unix(60, 0)))
+	require.FileExists(t, filepath.Join(dir, "state"))
+	require.FileExists(t, link+".tmp")
 }
