@@ -29,6 +29,7 @@ type Report struct {
 	truncated     bool        // the period was shortened because the data ends early
 	gaps          []TimeRange // gaps in the data that left some rows without a previous value
 	value         ChatValue
+	recontact     time.Duration // see Options.RecontactWindow
 	filter        Pair
 	emptyModules  []emptyModule
 	breakdownRows []Row // the values of the breakdowns, which CSV and JSON append to Rows
@@ -46,6 +47,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	}
 	catalog := o.catalog()
 	m := builder{Report: &Report{Sheet: Sheet{By: o.By, Compared: true}, catalog: catalog, value: o.Value}}
+	m.recontact = cmp.Or(o.RecontactWindow, collectors.Defaults().Session.RecontactWindow)
 	perBot, summary := builder{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}}, summaryKPIs(catalog, o.Value)
 	tables := builder{Report: &Report{}}
 	var columns []*collectors.Module

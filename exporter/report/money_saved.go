@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
@@ -113,7 +114,7 @@ func (r *Report) moneySaved() block {
 // moneySavedNote explains the net savings. foreign lists the currencies whose costs are not subtracted.
 func (r *Report) moneySavedNote(foreign []string) string {
 	note := "Net savings are the value of the chats without repeat contact, minus all LLM costs in the same currency. A " +
-		"chat without repeat contact was contained or resolved, and its user did not return within three days."
+		"chat without repeat contact was contained or resolved, and its user did not return within " + formatWindow(r.recontact) + "."
 	if r.result.Summary.BadlyRated == nil {
 		note += " Badly rated chats count too, because Prometheus cannot link ratings to outcomes. A report from events leaves them out."
 	} else {
@@ -123,6 +124,22 @@ func (r *Report) moneySavedNote(foreign []string) string {
 		note += " The real savings are lower, because LLM costs in " + strings.Join(foreign, ", ") + " are not converted or subtracted."
 	}
 	return note + r.missingCostsNote()
+}
+
+// formatWindow formats a whole number of minutes in the largest unit that divides it, such as "3 days" or "90 minutes".
+func formatWindow(window time.Duration) string {
+	const day = 24 * time.Hour
+	count, unit := window/time.Minute, "minute"
+	switch {
+	case window%day == 0:
+		count, unit = window/day, "day"
+	case window%time.Hour == 0:
+		count, unit = window/time.Hour, "hour"
+	}
+	if count == 1 {
+		return "1 " + unit
+	}
+	return fmt.Sprintf("%d %ss", count, unit)
 }
 
 // totals sums a KPI of the summary page over all bots. The result is keyed by list item, such as a

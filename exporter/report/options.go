@@ -23,6 +23,9 @@ type Options struct {
 	// Value is the monetary value of a chat that needed no human agent. If it is zero, the report
 	// omits the money saved.
 	Value ChatValue
+	// RecontactWindow is the configured time in which another chat is a repeat contact. The note on
+	// the money saved names it. If it is zero, the default is used.
+	RecontactWindow time.Duration
 	// Bot and Channel restrict the whole report to one bot and one channel. If they are empty, the
 	// report covers all bots and channels.
 	Bot, Channel string

@@ -56,7 +56,8 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 				return 2, errors.New("cannot use both a file and --prometheus.url; choose one data source")
 			}
 		}
-		o := report.Options{Windows: p.cfg.KPIs.Session.Windows, Bot: flags.Bot, Channel: flags.Channel}
+		session := &p.cfg.KPIs.Session
+		o := report.Options{Windows: session.Windows, RecontactWindow: session.RecontactWindow, Bot: flags.Bot, Channel: flags.Channel}
 		if o.Value, err = report.ParseValue(*chatValue); err != nil {
 			return 2, fmt.Errorf("invalid --chat-value: %w", err)
 		}
