@@ -11,11 +11,17 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// Receivers of the latest release take no part in the election, so they read the span stream next
-// to the active reader. Each receiver is replaced while it has turns in their grace period.
+// Receivers of release 0.4.0 take no part in the election, so they read the span stream next to the
+// active reader. Each receiver is replaced while it has turns in their grace period.
 func TestRollingUpgradeOfReceiversCountsEachTurnOnce(t *testing.T) {
+	const release040 = "32ac1164"
 	releases := proctest.Releases()
-	released := proctest.BuildRelease(t, releases[len(releases)-1], t.TempDir())
+	for _, release := range []string{release040, releases[len(releases)-1]} {
+		t.Run(release, func(t *testing.T) { upgradeReceivers(t, proctest.BuildRelease(t, release, t.TempDir())) })
+	}
+}
+
+func upgradeReceivers(t *testing.T, released string) {
 	in := newInstallation(t, singleServer(""))
 	replace := func(i int, program string) {
 		require.Equal(t, 0, in.receivers[i].Stop(syscall.SIGTERM))
