@@ -1,9 +1,12 @@
 // Package event defines the events that bots publish, and decodes NATS messages into them. Every message becomes an Event, is a
 // tick, or is rejected with one of a fixed set of reasons.
 //
-// Events are CloudEvents 1.0 in structured or binary mode. The package imports no other package of this module, so producers can
-// use it too. It reads no clock, does no I/O and keeps no state between calls. It has a fast parser for typical payloads and a
-// general parser for the rest, and the two must agree on every payload that the fast parser accepts.
+// Events are CloudEvents 1.0 in structured or binary mode. The package reads no clock, does no I/O and keeps no state between
+// calls. It has a fast parser for typical payloads and a general parser for the rest, and the two must agree on every payload that
+// the fast parser accepts.
+//
+// Bots can build their events with [New], [Event.Subject], [Event.MessageID] and [Event.AppendJSON]. The package is a supported
+// interface, so their code keeps compiling with later releases. It imports no other package of this module.
 //
 // # Modes
 //
