@@ -27,6 +27,7 @@ type smallServer struct {
 	*daemon
 	receiver string // URL
 	accepted int    // number of events that the receiver has acknowledged
+	response string // body of the last response
 }
 
 func newSmallServer(t *testing.T, args ...string) *smallServer {
@@ -59,6 +60,7 @@ func (s *smallServer) send() bool {
 	req.Header.Set("Content-Type", "application/cloudevents+json")
 	status, text := proctest.Do(http.DefaultClient, req)
 	require.Contains(s.t, []int{http.StatusAccepted, http.StatusServiceUnavailable}, status, text)
+	s.response = text
 	if status == http.StatusAccepted {
 		s.accepted++
 	}
@@ -127,6 +129,8 @@ func TestEmbeddedStorageWarnsBeforeItRejectsEvents(t *testing.T) {
 func TestSizeLimitWaitsForUnsavedEvents(t *testing.T) {
 	testutil.Slow(t)
 	s := newSmallServer(t)
+	s.Until("events are rejected", func() bool { return !s.send() })
+	require.Contains(t, s.response, "--nats.create-max-bytes", "the sender learns the remedy too")
 	s.followRemedy(syscall.SIGKILL)
 	require.Contains(t, s.Err.String(), "not in a checkpoint yet")
 }

@@ -29,6 +29,9 @@ func SettledBefore(err error) int {
 // errCodeTooLarge is JetStream's error for a message that is larger than its stream allows.
 const errCodeTooLarge api.ErrorCode = 10054
 
+// errCodeNoStorage is JetStream's error for a message that exceeds the storage limit of the server.
+const errCodeNoStorage api.ErrorCode = 10023
+
 // TooLargeText tells a sender why Publish returned a message as oversized, and how to fix it.
 const TooLargeText = "event is too large for JetStream; increase the stream's max_msg_size or the NATS server's max_payload"
 
@@ -62,6 +65,9 @@ func (p *Publisher) explain(err error) error {
 		return fmt.Errorf("%w has the subject %s.> (create a stream, or set --nats.subjects)", ErrNoStream, p.subject)
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("JetStream has not acknowledged any message for %s (check whether its disk is full or slow)", AckTimeout)
+	case errors.Is(err, &api.APIError{ErrorCode: errCodeNoStorage}):
+		return fmt.Errorf("the NATS server is out of storage (give it more space or limit the stream's size; for the embedded server, "+
+			"the exporter's status page suggests a value for --nats.create-max-bytes): %w", err)
 	}
 	return fmt.Errorf("JetStream: %w", err)
 }
