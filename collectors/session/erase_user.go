@@ -76,7 +76,7 @@ func (t *State) Eraser() *Eraser {
 // browsers, the person record that those devices share, and all references from open chats. Pass
 // the bot and channel names as they appear in events, even if their labels show "__other__".
 //
-// Data that identifies no user is kept. This includes message ratings and CSAT ratings, which are
+// Data that is not keyed by user is kept. This includes message ratings and CSAT ratings, which are
 // keyed by chat, and the day's distribution of messages per user. The user's open chats are also
 // kept, and close as usual.
 func (r *Eraser) Erase(bot, channel, user string) (e Erased) {
