@@ -12,12 +12,10 @@ import (
 	"strings"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/common/version"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
@@ -88,15 +86,14 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		kpis := g.acquire(time.Now(), time.Hour) // if all snapshots are in use, share an old one rather than abort a slow scrape
 		defer kpis.release()
 		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubleCountHint,
-			RejectedRequests: describeRejectedRequests(g.engine.Registry()), Mistakes: g.engine.EventMistakes(),
-			HasReport: o.Report != nil, Dashboards: dashboards}
+			Mistakes: g.engine.EventMistakes(), HasReport: o.Report != nil, Dashboards: dashboards}
+		data.RejectedRequests, data.UnstoredRequests = describeRejections(g.engine.Registry())
 		if o.Warnings != nil {
 			data.Warnings = o.Warnings()
 		}
 		if o.Storage != nil {
 			data.Storage = o.Storage()
 		}
-		data.UnstoredRequests = describeUnstoredRequests(g.engine.Registry())
 		if o.SpanSummary != nil {
 			data.SpanSummary = o.SpanSummary()
 		}
@@ -175,41 +172,11 @@ func dashboardLinks(modules []*collectors.Module, grafana *url.URL) (links []das
 	return links
 }
 
-// describeRejectedRequests summarizes the requests that the HTTP receiver in this process rejected
-// before it read their events, for example because of a wrong token. These rejections are not published to
-// the stream, so they have to be read from the receiver's metrics.
-func describeRejectedRequests(registry prometheus.Gatherer) string {
-	families, _ := registry.Gather() // partial results are good enough
-	var list []string
-	for _, f := range families {
-		if f.GetName() != self.ReceiverRejected.Name {
-			continue
-		}
-		for _, m := range f.GetMetric() {
-			for _, l := range m.GetLabel() {
-				if n := m.GetCounter().GetValue(); n > 0 && l.GetValue() == "unauthorized" {
-					list = append(list, requestCount(n)+" without a valid token or password (401)")
-				} else if n > 0 && l.GetValue() == "not_found" {
-					list = append(list, requestCount(n)+" to an unknown path (404)")
-				} else if n > 0 && l.GetValue() == "cross_origin" {
-					list = append(list, requestCount(n)+" from a web page (403)")
-				} else if n > 0 && l.GetValue() == "rate_limited" {
-					list = append(list, requestCount(n)+" over the rate limit (429)")
-				} else if n > 0 && l.GetValue() == "unexpected_tls" {
-					list = append(list, requestCount(n)+" with TLS to a port without TLS (start the sender's endpoint with http://)")
-				}
-			}
-		}
-	}
-	return strings.Join(list, " and ")
-}
-
-// requestCount formats a number of requests, such as "1 request" or "2 requests".
-func requestCount(n float64) string {
-	if n == 1 {
-		return "1 request"
-	}
-	return fmt.Sprintf("%.0f requests", n)
+// StorageProblem describes an embedded NATS server that is running out of storage.
+type StorageProblem struct {
+	Full        bool   // whether the server already rejects events
+	Used, Limit string // sizes, with their unit
+	Remedy      string // an instruction that starts in lower case
 }
 
 // seenKinds reports, by name, which event kinds have been counted at least once.

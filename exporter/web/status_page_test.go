@@ -128,7 +128,8 @@ func TestRejectedRequestsOmitZeroCounts(t *testing.T) {
 			for reason, n := range counted {
 				r.MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": reason}}, func() float64 { return n }))
 			}
-			require.Equal(t, want, describeRejectedRequests(r))
+			early, _ := describeRejections(r)
+			require.Equal(t, want, early)
 		})
 	}
 }

@@ -1,0 +1,60 @@
+package web
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/bot-exporter/bot-exporter/collectors/self"
+)
+
+// earlyRejections lists the reasons for which the receiver rejects a request before it reads the events.
+var earlyRejections = []struct{ reason, text string }{
+	{"cross_origin", "from a web page (403)"},
+	{"not_found", "to an unknown path (404)"},
+	{"rate_limited", "over the rate limit (429)"},
+	{"unauthorized", "without a valid token or password (401)"},
+	{"unexpected_tls", "with TLS to a port without TLS (start the sender's endpoint with http://)"},
+}
+
+// describeRejections summarizes the requests that the HTTP receiver in this process has rejected early,
+// and those whose events it has failed to store. Each result is "" if there were none. These rejections are
+// not published to the stream, so they have to be read from the receiver's metrics.
+func describeRejections(registry prometheus.Gatherer) (early, unstored string) {
+	counts := rejectionsByReason(registry)
+	var list []string
+	for _, r := range earlyRejections {
+		if n := counts[r.reason]; n > 0 {
+			list = append(list, requestCount(n)+" "+r.text)
+		}
+	}
+	if n := counts["not_stored"]; n > 0 {
+		unstored = requestCount(n)
+	}
+	return strings.Join(list, " and "), unstored
+}
+
+func rejectionsByReason(registry prometheus.Gatherer) map[string]float64 {
+	families, _ := registry.Gather() // partial results are good enough
+	counts := map[string]float64{}
+	for _, f := range families {
+		if f.GetName() != self.ReceiverRejected.Name {
+			continue
+		}
+		for _, m := range f.GetMetric() {
+			for _, l := range m.GetLabel() {
+				counts[l.GetValue()] += m.GetCounter().GetValue()
+			}
+		}
+	}
+	return counts
+}
+
+// requestCount formats a number of requests, such as "1 request" or "2 requests".
+func requestCount(n float64) string {
+	if n == 1 {
+		return "1 request"
+	}
+	return fmt.Sprintf("%.0f requests", n)
+}
