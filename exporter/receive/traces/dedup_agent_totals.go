@@ -50,7 +50,7 @@ func (f *forgottenCalls) wereInside(s *Step) bool {
 }
 
 const (
-	// maxInstrumentedAgents limits the size of an [instrumentedAgents], which starts anew when it is full.
+	// maxInstrumentedAgents limits the size of an [instrumentedAgents], which is emptied when it is full.
 	maxInstrumentedAgents = 10_000
 	// maxRunsWithoutCalls is after how many runs in a row without an LLM call span an agent is no longer taken to
 	// be instrumented. Behind a load balancer, some run would long have arrived together with one of its calls.

@@ -117,7 +117,7 @@ var starName = regexp.MustCompile(`^(?:enduser|user|customer)?(?:explicit)?(?:cs
 func (s *Step) interpretScoreNames() {
 	for i := range s.evaluations {
 		e := &s.evaluations[i]
-		if s.isScore() { // the decoder has already judged whether the name is that of a user's rating
+		if s.isScore() { // the decoder has already judged whether the name stands for a user's rating
 			e.byUser = s.attrs.text(evaluationAnnotator) == humanAnnotator
 		}
 		if e.byUser || s.isScore() {

@@ -19,7 +19,7 @@ const (
 	unknownScale              // neither of them, so no score can be recorded
 )
 
-// bounds returns the lowest and the highest score. No score lies between those of unknownScale.
+// bounds returns the lowest and the highest score. For unknownScale, the range is empty.
 func (s scale) bounds() (least, most float64) {
 	switch s {
 	case unitScale:
@@ -48,7 +48,7 @@ const (
 	toleratedOutliers = 12
 )
 
-// warnedScores is for how many scores a name stays in the warning after a score that needed a guess.
+// warnedScores is the number of ordinary scores after which a name is removed from the warning.
 const warnedScores = 100
 
 // scaleHistory summarizes the scores of one name. The zero value belongs to a name without scores.

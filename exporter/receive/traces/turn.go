@@ -180,7 +180,7 @@ func (c *TurnAssembler) finalize(e *exchange) {
 	}
 }
 
-// decidingSpan returns the span whose outcome is that of the turn. If a canceled span does not contain
+// decidingSpan returns the span that decides the turn's outcome. If a canceled span does not contain
 // the turn's LLM calls, for example because the context was not passed on, the last call decides.
 func (e *exchange) decidingSpan() *node {
 	callsAreElsewhere := e.lastCall != nil && e.reply.contents.lastCall == nil

@@ -33,14 +33,17 @@ func (n *node) failed() bool {
 // retry may have succeeded.
 func (n *node) ending() ending {
 	raisedInLangSmith := n.raised && n.attrs.text(langSmith.attribute) != "" // LangSmith always sets the status to OK
+	isOK := n.status == trace.Status_STATUS_CODE_OK
 	switch {
 	case n.errorName != "", raisedInLangSmith:
 		return endsWithError
+	case isOK && !n.isFromFramework(): // the application says that it has handled whatever went wrong
+		return endsWell
 	case n.cause == canceled:
 		return endsCanceled
 	case n.controlFlow:
 		return endsWell
-	case n.status == trace.Status_STATUS_CODE_OK:
+	case isOK:
 		return n.endingDespiteOK()
 	case n.isRequest(): // the server span itself rarely reflects an agent's errors
 		return endingOf(n.contents.reply)
@@ -56,11 +59,10 @@ func endingOf(n *node) ending {
 	return n.ending()
 }
 
-// endingDespiteOK returns the ending of a span that has the status OK. An application sets that
-// status to say that it has handled an error, but a framework sets it whatever has happened inside.
+// endingDespiteOK returns the ending of a framework's span that has the status OK. Frameworks set that
+// status whatever has happened inside, so the last LLM call or agent run decides.
 func (n *node) endingDespiteOK() ending {
-	modelResponded := n.isChatCall() && n.hasOutput()
-	if !n.isFromFramework() || modelResponded {
+	if n.isChatCall() && n.hasOutput() {
 		return endsWell
 	}
 	return endingOf(n.lastChild(func(child *node) bool { return child.contents.hasLLMWork && child.kind != event.ToolCalled }))
@@ -79,7 +81,8 @@ func (n *node) isFromFramework() bool {
 func (n *node) endingOfLastStep() ending {
 	last := n.lastChild(func(child *node) bool { return child.scope == n.scope })
 	// A span that the application has put around a framework often does not record exceptions.
-	if reply := n.contents.reply; n.dedupKey == "" && reply != nil && reply.scope != n.scope && reply.kind != event.ToolCalled {
+	reply := n.contents.reply
+	if n.dedupKey == "" && reply != nil && reply.scope != n.scope && reply.kind != event.ToolCalled {
 		if last == nil || last.end <= reply.start {
 			return reply.ending()
 		}

@@ -104,6 +104,9 @@ func TestCanceledTurnIsAnsweredOnlyAfterOutput(t *testing.T) {
 			"call ok, call timeout, answered"},
 		"the application apologizes": {
 			[]testSpan{ownSpan(30_000, attrMap{"went well": true}), llmSpan("sdk/2<1", 1, 30_000, abort)}, "call timeout, answered"},
+		"the application records the abort and apologizes": {
+			[]testSpan{ownSpan(30_000, attrMap{"went well": true, "exception": "AbortError"}), llmSpan("sdk/2<1", 1, 30_000, abort)},
+			"call timeout, answered"},
 		"a helper task is canceled after the reply": {
 			[]testSpan{ownSpan(2000), llmSpan("sdk/2<1", 1, 1900), {"app/3<1", 0, 1950, abort}}, "call ok, answered"},
 		"the user interrupts a voice agent": {
