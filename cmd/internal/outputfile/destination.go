@@ -85,7 +85,7 @@ func asDescriptorDir(dir string) string {
 }
 
 // isReplaced reports whether the destination gets its content by a rename. The file behind a descriptor must stay the same file,
-// because its owner goes on using it.
+// because its owner continues to use it.
 func (d destination) isReplaced() bool {
 	if d.descriptorDir != "" {
 		return false

@@ -1,4 +1,4 @@
-// Package outputfile writes the files that users name on the command line. The result is the same as that of a shell redirection,
+// Package outputfile writes the files that users name on the command line. It behaves like a shell redirection,
 // except that a regular file never has partial content.
 package outputfile
 
@@ -52,7 +52,7 @@ func replace(to destination, fill func(*os.File) error) error {
 	exists := to.info != nil
 	mode := fs.FileMode(0o666) // the umask applies
 	if exists {
-		mode = 0o600 // whoever opens the file now could read it even after its permissions have changed
+		mode = 0o600 // a process that opens the file now could read it even after its permissions have changed
 	}
 	dir, _ := filepath.Split(to.path)
 	temp, err := os.OpenFile(dir+".bot-exporter-"+rand.Text()+".tmp", os.O_WRONLY|os.O_CREATE|os.O_EXCL, mode)

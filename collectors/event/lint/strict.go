@@ -5,7 +5,7 @@ import (
 	"strings"
 )
 
-// The lists in this file are those of release 0.4.0, and must not grow. They keep a hint that covers more and more fields or
+// The lists in this file come from release 0.4.0, and must not grow. They keep a hint that covers more and more fields or
 // values from failing "check --strict" on events that used to pass. See [Finding.Strict].
 var (
 	strictFields = strings.Fields(`specversion id source type time data data_base64 datacontenttype bot channel chat user device
