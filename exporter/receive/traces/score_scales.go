@@ -111,7 +111,7 @@ func (h *scaleHistory) learn(e *evaluation, span key) {
 
 func (h *scaleHistory) confirm(weight int) {
 	h.support = min(h.support+weight, maxSupport)
-	if weight > weightOfOne {
+	if weight > 0 {
 		h.rivalSupport = 0
 	}
 }

@@ -125,6 +125,7 @@ func TestRatingsScaleFollowsItsValues(t *testing.T) {
 		{"user_feedback", "1 0 4 1 0", "up down x up down"},
 		{"user_feedback", "1 -1 100 -2 1", "up down x x up"},
 		{"user_feedback", "1 1 1 1 1 1 1 1 1 1 3 1", "up up up up up up up up up up x up"},
+		{"user_feedback", "1 0 5 1 5 1 5 1", "up down x up x up x up"},
 		{"user_feedback", "4 0 1", "*4 x *1"},
 		{"user_feedback", "5 4 -1 0 7 1", "*5 *4 x x x *1"},
 		{"user_feedback", "4 0 1 0 1", "*4 x *1 down up"},
