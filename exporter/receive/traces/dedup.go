@@ -214,7 +214,7 @@ func (b *batch) absorb(s *Step, d *descendant) bool {
 	switch {
 	case s.kind == event.AgentFinished && d.call:
 		if d.dedupKey == chatKey && d.tokens && !s.inChats {
-			b.instrumented.add(s)
+			b.instrumented.add(s.agentKey())
 		}
 		if s.called {
 			return true

@@ -68,12 +68,22 @@ func (s *Step) agentKey() agentKey {
 	return agentKey{digestOf(s.bot), digestOf(s.agentName()), digestOf(s.text(model))}
 }
 
-// add records that a span of an LLM call has arrived for a run of the agent.
-func (a *instrumentedAgents) add(run *Step) {
+// add records that a span of an LLM call has arrived for the agent.
+func (a *instrumentedAgents) add(agent agentKey) {
 	if *a == nil || len(*a) >= maxInstrumentedAgents {
 		*a = instrumentedAgents{}
 	}
-	(*a)[run.agentKey()] = 0
+	(*a)[agent] = 0
+}
+
+// addCaller records the agent that an LLM call names, whose run may go to another receiver. The run's
+// span may or may not have the model.
+func (a *instrumentedAgents) addCaller(call *Step) {
+	name := digestOf(TruncateName(call.text(agentName)))
+	if name != 0 && call.hasTokens() {
+		a.add(agentKey{digestOf(call.bot), name, digestOf(call.text(model))})
+		a.add(agentKey{digestOf(call.bot), name, 0})
+	}
 }
 
 // explainsMissingCalls reports whether the calls of a run probably went to another receiver, and counts the run.
@@ -94,6 +104,11 @@ func (a instrumentedAgents) explainsMissingCalls(run *Step) bool {
 // dropTotalsOfInstrumentedAgents keeps the token totals of runs from being counted if their calls are
 // probably counted elsewhere. The span stream needs no such guess, because it has the spans of all receivers.
 func (r *Deduplicator) dropTotalsOfInstrumentedAgents(steps []*Step) {
+	for _, s := range steps {
+		if !s.inChats && s.isChatCall() && s.parentStep == nil {
+			r.instrumented.addCaller(s)
+		}
+	}
 	for _, s := range steps {
 		if !s.inChats && s.hasOwnCalls() && s.hasOwnEvent() {
 			s.called = r.instrumented.explainsMissingCalls(s)

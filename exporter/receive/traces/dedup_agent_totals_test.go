@@ -1,7 +1,6 @@
 package traces
 
 import (
-	"strconv"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -42,6 +41,17 @@ func TestTotalOfAnInstrumentedAgentIsDroppedIfItsCallsWentElsewhere(t *testing.T
 	_, run = agentRunSpans("clerk", 5)
 	run.attrs["gen_ai.request.model"] = "local"
 	require.True(t, r.countsTotal(t, shop, run), "the agent uses another model")
+}
+
+func TestCallThatNamesItsAgentShowsThatTheAgentIsInstrumented(t *testing.T) {
+	var r pipeline
+	call, _ := agentRunSpans("clerk", 1)
+	call.attrs["gen_ai.agent.name"] = "clerk"
+	r.send(shop, call)
+	_, run := agentRunSpans("clerk", 2)
+	require.False(t, r.countsTotal(t, shop, run))
+	_, run = agentRunSpans("hosted", 3)
+	require.True(t, r.countsTotal(t, shop, run))
 }
 
 func TestTotalsCountAgainOnceAnAgentsCallsStayAway(t *testing.T) {
@@ -96,7 +106,7 @@ func TestEvidenceOnAgentsIsBounded(t *testing.T) {
 
 	var agents instrumentedAgents
 	for i := range maxInstrumentedAgents + 1 {
-		agents.add(&Step{Span: &Span{}, bot: strconv.Itoa(i)})
+		agents.add(agentKey{bot: digest(i)})
 	}
 	require.Len(t, agents, 1)
 }
