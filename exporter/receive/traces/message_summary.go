@@ -2,6 +2,8 @@ package traces
 
 import (
 	"bytes"
+	"regexp"
+	"slices"
 	"strconv"
 	"strings"
 )
@@ -35,6 +37,7 @@ const (
 	requestedToolsAttribute = "bot.output.tools"    // the tools that the model requests, one name per line
 	hasUserInput            = "bot.input.from_user" // a voice turn answers a message of the user
 	wantsToolAttribute      = "bot.output.wants_tool"
+	hasReplyAttribute       = "bot.output.has_text" // the span has recorded some text of the response
 )
 
 // maxToolNames limits how many tool names are kept for the input or the output of a call.
@@ -46,6 +49,7 @@ type messagePart uint8
 const (
 	inputMessages  messagePart = iota + 1 // all input messages, in JSON
 	outputMessages                        // the response, in JSON
+	outputText                            // the text of the response
 	inputRole                             // the role of one input message
 	answeredCall                          // the ID of the tool request that one input message answers
 	requestedTool                         // the name of one tool that the model requests
@@ -56,7 +60,7 @@ const (
 var messageAttributes = map[string]messagePart{
 	"gen_ai.input.messages": inputMessages, "gen_ai.output.messages": outputMessages,
 	"gen_ai.prompt": inputMessages, "gen_ai.completion": outputMessages,
-	"ai.prompt.messages": inputMessages, "ai.response.toolCalls": outputMessages,
+	"ai.prompt.messages": inputMessages, "ai.response.toolCalls": outputMessages, "ai.response.text": outputText,
 	"langfuse.observation.input": inputMessages, "langfuse.observation.output": outputMessages,
 	"mlflow.spanInputs": inputMessages, "mlflow.spanOutputs": outputMessages,
 	"genkit:input": inputMessages, "genkit:output": outputMessages,
@@ -77,7 +81,10 @@ var flattenedAttributes = []struct {
 	{"llm.input_messages.", ".message.role", inputRole},
 	{"llm.input_messages.", ".message.tool_call_id", answeredCall},
 	{"llm.output_messages.", ".tool_call.function.name", requestedTool},
+	{"llm.output_messages.", ".message.content", outputText},
+	{"llm.output_messages.", ".message_content.text", outputText},
 	{"gen_ai.prompt.", ".role", inputRole},
+	{"gen_ai.completion.", ".content", outputText},
 	{"gen_ai.completion.", ".name", requestedTool},
 	{"gen_ai.completion.", ".finish_reason", finishReason},
 }
@@ -111,6 +118,7 @@ type messageSummary struct {
 	finished        bool // the span has a finish reason
 	finishedForTool bool
 	hasUserInput    bool
+	hasReply        bool
 }
 
 // messageList summarizes a list of messages.
@@ -130,6 +138,9 @@ func (m *messageSummary) add(part messagePart, index int, text string) {
 		if list := scanMessages(text); list.tools != nil {
 			m.output = list
 		}
+		m.hasReply = m.hasReply || containsText(text)
+	case outputText:
+		m.hasReply = m.hasReply || text != ""
 	case inputRole:
 		if roles[text] == roleUser {
 			m.flatInput.userMessages++
@@ -150,6 +161,26 @@ func (m *messageSummary) add(part messagePart, index int, text string) {
 		m.finished = m.finished || reason != ""
 		m.finishedForTool = m.finishedForTool || strings.Contains(reason, "tool") || strings.Contains(reason, "function_call")
 	}
+}
+
+// textMember matches the beginning of a JSON member that holds some text of a message.
+var textMember = regexp.MustCompile(`"(content|text)":\s*"[^"]`)
+
+// containsText reports whether a recorded response has any text. Instrumentations record an empty message if there was none.
+func containsText(response string) bool {
+	if mayBeJSON(response) {
+		return strings.HasPrefix(response, outlinePrefix) || textMember.MatchString(response)
+	}
+	return response != "" && response != "null" && response != `""`
+}
+
+// responsePrefixes lists how the names of the common attributes with a recorded response begin.
+var responsePrefixes = []string{"gen_ai.output.messages", "gen_ai.completion", "llm.output_messages.", "ai.response.text",
+	"langfuse.observation.output"}
+
+// recordsResponse reports whether an attribute holds a part of the response.
+func recordsResponse(name []byte) bool {
+	return slices.ContainsFunc(responsePrefixes, func(prefix string) bool { return bytes.HasPrefix(name, []byte(prefix)) })
 }
 
 func appendToolName(names []string, name string) []string {
@@ -180,6 +211,9 @@ func (m *messageSummary) appendTo(attrs *attributes) {
 	}
 	if requests != nil {
 		attrs.add(requestedToolsAttribute, strings.Join(requests, "\n"))
+	}
+	if m.hasReply {
+		attrs.add(hasReplyAttribute, true)
 	}
 	if m.hasUserInput {
 		attrs.add(hasUserInput, true)

@@ -148,12 +148,14 @@ func reconcileTree(root *node) {
 }
 
 // hasOutput reports whether the span shows that a model has produced output. A stream that is
-// canceled usually has no token counts, but the time of its first chunk is known.
+// canceled usually has no token counts, but it may have the time of its first chunk or the text so far.
 func (s *Step) hasOutput() bool {
 	outputTokens, _ := s.tokens(output)
-	hasFirstChunk := s.text(firstChunk) != "" || s.text(firstChunkMillis) != ""
+	seconds, _ := s.amount(firstChunk, event.MaxSeconds)
+	milliseconds, _ := s.amount(firstChunkMillis, event.MaxSeconds*1000)
+	hasFirstChunk := seconds > 0 || milliseconds > 0
 	ranToEnd := s.Succeeded() && s.hasFinalAnswer()
-	return outputTokens > 0 || hasFirstChunk || ranToEnd
+	return outputTokens > 0 || hasFirstChunk || ranToEnd || s.attrs.flag(hasReplyAttribute)
 }
 
 // minHangTime is how long a canceled LLM call must have gone without a response to count as failed.

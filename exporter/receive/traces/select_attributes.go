@@ -45,6 +45,8 @@ func (sel *attributeSelector) selectName(a *attribute, name []byte) (use attribu
 	}
 	if sel.readsMessages {
 		use.message, use.index = messagePartOf(name)
+	} else if sel.span != nil && recordsResponse(name) {
+		sel.messages.hasReply = true // without chats, this only keeps a stop from counting as a timeout, so the name is enough
 	}
 	// Only chat metrics need IDs, and they also decide whether messages are read.
 	use.findIDs = sel.span != nil && (string(name) == "metadata" || sel.readsMessages && mayHoldIDs(name))

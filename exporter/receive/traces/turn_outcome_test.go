@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"bytes"
 	"strings"
 	"testing"
 
@@ -58,6 +59,23 @@ func TestStatusMessageRevealsOnlyTimeouts(t *testing.T) {
 	}
 }
 
+func recordedText(text string) attrMap {
+	return attrMap{"gen_ai.output.messages": `[{"role":"assistant","parts":[{"type":"text","content":"` + text + `"}]}]`}
+}
+
+func TestLateStopIsNoTimeoutIfMessagesAreNotRead(t *testing.T) {
+	abort := attrMap{"error": "AbortError"}
+	request := requestOf(shop, llmSpan("s/1", 0, 30_000, abort, recordedText("Your parcel")), llmSpan("s/2", 40_000, 70_000, abort))
+	var spans []*Span
+	require.NoError(t, new(Decoder).Spans(bytes.NewReader(request), false, func(s *Span) error {
+		spans = append(spans, s)
+		return nil
+	}))
+	var r pipeline
+	r.translator().Translate(spans, &r.dedup, alreadyStored)
+	require.Equal(t, []string{"<nil>", "timeout"}, r.dataOf(t, "llm.called", "error"))
+}
+
 func TestCanceledTurnIsAnsweredOnlyAfterOutput(t *testing.T) {
 	abort := attrMap{"error": "APIUserAbortError"}
 	chunk := attrMap{"answer began": 100}
@@ -71,6 +89,16 @@ func TestCanceledTurnIsAnsweredOnlyAfterOutput(t *testing.T) {
 			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, chunk)}, "call ok, answered"},
 		"stop with output tokens": {
 			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, tokens)}, "call ok, answered"},
+		"stop after recorded text": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, recordedText("Your parcel"))}, "call ok, answered"},
+		"stop after text in a flattened attribute": {
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, attrMap{"llm.output_messages.0.message.content": "Your"})},
+			"call ok, answered"},
+		"the provider hangs and an empty message is recorded": {
+			[]testSpan{
+				ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, recordedText(""), attrMap{"gen_ai.response.time_to_first_chunk": 0}),
+			},
+			"call timeout, unanswered"},
 		"stop before the first chunk": {
 			[]testSpan{ownSpan(2000, abort), llmSpan("sdk/2<1", 1, 2000, abort)}, "call ok, unanswered"},
 		"the provider hangs": {
