@@ -64,8 +64,8 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 	f.maxBytes = func() int64 { return max(int64(*size), 0) }
 	f.maxAge = cli.AddMaxAgeFlag(c, maxAgeHelp)
 	tick := c.Flag("nats.tick", "How often to publish a tick to the stream, such as 1m. A tick is an empty message that advances the "+
-		"exporter's clock, so that chats time out and days end even if no events arrive. 0s disables ticks. With --nats.embedded, the "+
-		"default does not apply: unless you set this flag, a tick is published after every minute without events.")
+		"exporter's clock, so that chats time out and days end even if no events arrive. 0s disables ticks. The default applies "+
+		"to an external server. With --nats.embedded and without this flag, a tick is published after every minute without events.")
 	f.tickIsSet = trackSet(tick)
 	f.tick = tick.Default("0s").PlaceHolder("DURATION").Duration()
 	f.embedded = c.Flag("nats.embedded", "Run a NATS server with JetStream in this process instead of connecting to an external server.").
