@@ -58,14 +58,19 @@ func (m *machine) forward(address string, other *machine, there string) {
 // processes.
 var volatileLines = regexp.MustCompile(`(?m)^(#|bot_exporter_|go_|process_|\w+_seconds\{|\w+_oldest_|\w+_info).*\n`)
 
-// kpis waits until the exporter has applied the given sequence number, and returns its KPI series.
-func (m *machine) kpis(applied int) string {
+// kpis waits until the exporter has read the given number of events, and returns its KPI series. The
+// sequence number would not do, because the stream also holds ticks.
+func (m *machine) kpis(events int) string {
 	m.t.Helper()
 	page := ""
-	m.Until("the exporter has applied message "+strconv.Itoa(applied), func() bool {
+	m.Until("the exporter has read "+strconv.Itoa(events)+" events", func() bool {
 		out, err := m.command("curl", "--silent", "http://127.0.0.1:9850/metrics").Output()
 		page = string(out)
-		return err == nil && proctest.Value(page, "bot_exporter_applied_sequence") == float64(applied) && strings.Contains(page, "\nbot_messages_total{")
+		read := 0.0
+		for _, outcome := range []string{"", "_duplicate", "_ignored", "_rejected"} {
+			read += max(0, proctest.Value(page, "bot_events"+outcome+"_total"))
+		}
+		return err == nil && read == float64(events) && strings.Contains(page, "\nbot_messages_total{")
 	})
 	return volatileLines.ReplaceAllString(page, "")
 }
