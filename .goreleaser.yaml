@@ -15,7 +15,7 @@ builds:
     env: [CGO_ENABLED=0]
     flags: [-trimpath, -buildvcs=false]
     ldflags:
-      - -s -w
+      - -s -w -funcalign=16
       - -X github.com/prometheus/common/version.Version={{ .Version }}
       - -X github.com/prometheus/common/version.Revision={{ .FullCommit }}
       - -X github.com/prometheus/common/version.Branch={{ .Branch }}

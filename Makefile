@@ -21,8 +21,9 @@ BUILDDATE ?= $(shell TZ=UTC git log -1 --date=format-local:%Y%m%d-%H:%M:%S --for
 export CGO_ENABLED ?= 0
 export GOFLAGS     := $(GOFLAGS) -trimpath -buildvcs=false -gcflags=all=-dwarf=false
 
+# On amd64, aligning functions to 16 bytes instead of 32 makes the exporter about 1% smaller.
 V := github.com/prometheus/common/version
-LDFLAGS = -s -w \
+LDFLAGS = -s -w -funcalign=16 \
 	-X $V.Version=$(VERSION) -X $V.Revision=$(REVISION) \
 	-X $V.Branch=$(BRANCH) -X $V.BuildDate=$(BUILDDATE)
 

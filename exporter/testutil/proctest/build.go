@@ -82,7 +82,7 @@ func Build(pkg, dir string) error {
 	if err := dependOnSources(pkg); err != nil {
 		return err
 	}
-	_, err := goCommand("build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w", "-o", dir+"/", pkg)
+	_, err := goCommand("build", "-trimpath", "-buildvcs=false", "-ldflags=-s -w -funcalign=16", "-o", dir+"/", pkg)
 	return err
 }
 
