@@ -33,6 +33,8 @@ type Config struct {
 
 	Labels map[string]string `yaml:"labels" doc:"Labels of the PrometheusRule. They must match the ruleSelector of your Prometheus."`
 
+	OptionalRecords bool `yaml:"optional_recording_rules" doc:"Include the recording rules that no alert or dashboard uses. Set to false unless your own queries use them."`
+
 	Windows    []Duration `yaml:"windows" doc:"Time windows for recorded increases and ratios."`
 	Confidence float64    `yaml:"confidence" doc:"Confidence level of the recorded ratio_lower, ratio_upper and mean_upper series."`
 	HeldAbove  float64    `yaml:"held_above" deprecated:"0.2.0" doc:"Alertmanager inhibits KPI alerts while the exporter lags."`
@@ -92,6 +94,8 @@ func Defaults() Config {
 		Budgets:    []Budget{},
 		Alerts:     Alerts{},
 		Overrides:  []Override{},
+
+		OptionalRecords: true, // existing installations may query these series
 	}
 	for _, r := range alertSpecs() {
 		c.Alerts[r.key] = r.defaults

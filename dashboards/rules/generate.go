@@ -111,7 +111,7 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	}
 	out := map[string][]byte{}
 	w := fileWriter{out: out}
-	var all, recorded []group
+	var all []group
 	add := func(file string, whole []group) {
 		var groups []group
 		for _, g := range whole {
@@ -130,12 +130,9 @@ func Generate(cfg Config) (map[string][]byte, error) {
 		}
 		add(m, groups)
 	}
-	for _, m := range records {
-		if m.module != "exporter" {
-			recorded = append(recorded, recordingGroups(m.module, list)...)
-		}
-	}
-	add("recorded", recorded)
+	// The optional groups come last, because the Helm chart omits them by cutting off the end of the
+	// PrometheusRule. Their file is written even if it is empty, so that it replaces an older copy.
+	add("recorded", optionalGroups(cfg, list))
 	w.yaml(operatorFile, fmt.Sprintf(generatedHeader, "../prometheus/"), operatorManifest(cfg, all))
 	w.yaml(grafanaFile, fmt.Sprintf(generatedHeader, "../../../prometheus/"), grafanaProvisioning(cfg, alerts))
 	_, documentedAlerts, err := Rules(cfg.withExampleBudget())
@@ -150,6 +147,21 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	text, err := readme(cfg)
 	w.put(readmeFile, text, err)
 	return out, w.err
+}
+
+// optionalGroups returns the recording rules that exist only for users' own queries, or nil if the
+// configuration leaves them out.
+func optionalGroups(cfg Config, list []Record) []group {
+	if !cfg.OptionalRecords {
+		return nil
+	}
+	var groups []group
+	for _, m := range records {
+		if m.module != "exporter" {
+			groups = append(groups, recordingGroups(m.module, list)...)
+		}
+	}
+	return groups
 }
 
 // fileWriter collects generated files and keeps the first error.

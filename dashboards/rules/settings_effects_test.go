@@ -100,6 +100,8 @@ func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
 		"keep_firing":       {"7m", []string{rules, operator, managed}},
 		"budgets":           {"[{bot: b, amount: 5}]", []string{rules, operator, managed}},
 		"overrides":         {"[{bot: b, alerts: {BotCSATLow: {below: 2}}}]", []string{rules, operator, managed}},
+
+		"optional_recording_rules": {"false", []string{recorded, operator}},
 	}
 	was, err := Generate(Defaults())
 	require.NoError(t, err)

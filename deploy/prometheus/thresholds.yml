@@ -10,6 +10,7 @@ rules:
   datasource: prometheus # UID of the Prometheus data source that Grafana-managed alerts query.
   namespace: "" # Namespace of the PrometheusRule. If empty, kubectl uses its current namespace.
   labels: {app.kubernetes.io/name: bot-exporter} # Labels of the PrometheusRule. They must match the ruleSelector of your Prometheus.
+  optional_recording_rules: true # Include the recording rules that no alert or dashboard uses. Set to false unless your own queries use them.
   windows: [1h, 6h, 1d, 7d] # Time windows for recorded increases and ratios.
   confidence: 0.95 # Confidence level of the recorded ratio_lower, ratio_upper and mean_upper series.
   held_above: 1000 # Deprecated since 0.2.0 and has no effect. Alertmanager inhibits KPI alerts while the exporter lags.
