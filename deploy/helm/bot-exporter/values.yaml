@@ -310,6 +310,8 @@ prometheusRule:
   # deduplicate replicas. If you use neither of the monitors above, see "Use your own scrape configuration" in the
   # chart's README.
   enabled: false
+  # -- Include the recording rules that no alert or dashboard uses. Set this to false unless your own queries use them.
+  optionalRecordingRules: true
   # -- External URL of Grafana, such as https://grafana.example.com. Alerts use it to link to dashboards. If empty, the
   # links point to http://localhost:3000.
   grafanaUrl: ""
