@@ -23,6 +23,10 @@ type KPI struct {
 	LowIsBad    bool  // whether low values are bad, rather than high values
 	Primary     bool  // whether this is one of the main KPIs that reports show first
 
+	// NoDirection marks a score whose meaning the sender chooses, so that neither a rise nor a fall is
+	// known to be bad. For example, a high score is good for correctness and bad for hallucination.
+	// LowIsBad does not apply to such a KPI.
+	NoDirection bool
 	// MissingIsZero makes a ratio show 0 instead of "no data" while the numerator's series does not
 	// exist. Set it for ratios such as failed calls among all calls, where the numerator's series
 	// is only created by the first failure. This applies to metrics with free-form labels, whose
@@ -272,6 +276,9 @@ func (k KPI) formerly(name string) KPI { k.FormerName = name; return k }
 
 // lowIsBad returns a copy of k with [KPI.LowIsBad] set.
 func (k KPI) lowIsBad() KPI { k.LowIsBad = true; return k }
+
+// noDirection returns a copy of k with [KPI.NoDirection] set.
+func (k KPI) noDirection() KPI { k.NoDirection = true; return k }
 
 // looksBack returns a copy of k with [KPI.Lookback] set.
 func (k KPI) looksBack(l Lookback) KPI { k.Lookback = l; return k }

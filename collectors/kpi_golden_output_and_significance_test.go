@@ -69,7 +69,7 @@ func attributesOf(k KPI) []string {
 		word string
 	}{
 		{k.Primary, "primary"}, {k.LowIsBad, "low is bad"}, {k.MissingIsZero, "missing is zero"}, {k.Windowed(), "rolling window"}, {k.AtEnd(), "at the end"},
-		{k.Numerator.IsNetChange(), "net change"}, {k.Testable(), "tested"}, {k.FreeForm(), "free-form"},
+		{k.Numerator.IsNetChange(), "net change"}, {k.Testable(), "tested"}, {k.FreeForm(), "free-form"}, {k.NoDirection, "no direction"},
 	} {
 		if w.is {
 			words = append(words, w.word)

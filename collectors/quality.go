@@ -41,8 +41,11 @@ var (
 		"Number of times that a person or an automated evaluator assessed a chat or a response.",
 		All(Evaluations))
 	AverageGrade = Mean("Average evaluation score",
-		"Average score that evaluators gave to chats and responses, on a scale from 0 to 1.",
-		UnitScore, All(EvaluationScore)).formerly("Average score, 0 to 1").lowIsBad()
+		"Average score that all evaluators together gave to chats and responses, on a scale from 0 to 1.",
+		UnitScore, All(EvaluationScore)).formerly("Average score, 0 to 1").noDirection()
+	ScoreByEvaluator = Mean("",
+		"Average score from each evaluator, on a scale from 0 to 1. The meaning of a high score depends on the evaluator.",
+		UnitScore, All(EvaluationScore)).groupBy("Score by evaluator", Evaluator).noDirection()
 )
 
 func newQuality(d deps) *Module {
@@ -71,7 +74,7 @@ func newQuality(d deps) *Module {
 			signal("guardrail checks", All(GuardrailChecks)),
 			signal("evaluations", All(Evaluations), EvaluationScore),
 		},
-		KPIs:      []KPI{Checks, FlaggedChecks, BlockedChecks, AllEvaluations, AverageGrade},
+		KPIs:      []KPI{Checks, FlaggedChecks, BlockedChecks, AllEvaluations, AverageGrade, ScoreByEvaluator},
 		Headlines: []KPI{Checks, BlockedChecks, AllEvaluations, AverageGrade},
 	}
 }

@@ -9,8 +9,12 @@ const MinSampleSize = 30
 // Testable reports whether a change in the KPI between two periods can be tested for statistical
 // significance. This is true for ratios and scores whose denominator is a single count, such as the
 // number of chats. It is false for rolling windows of users, because the two samples overlap and
-// the number of known users grows from week to week.
+// the number of known users grows from week to week. A score without a direction is testable only
+// for each evaluator, because the average of all evaluators also moves when their mix changes.
 func (k KPI) Testable() bool {
+	if k.NoDirection && len(k.GroupBy) == 0 {
+		return false
+	}
 	return len(k.Denominator.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
 }
 
@@ -20,8 +24,10 @@ func (k KPI) Testable() bool {
 func (k KPI) NoiseFactor() float64 {
 	const threshold = 2.5               // standard deviations by which two periods must differ
 	factor := threshold * threshold / 4 // divide by 4 because the variance term in Significance is 4p(1-p), not p(1-p)
-	if k.Unit == UnitScore {
-		factor /= 2 // scores vary less than ratios, because few ratings are at the ends of the scale
+	// Ratings vary less than ratios, because few ratings are at the ends of the scale. That does not hold
+	// for evaluation scores, which are all 0 or 1 if the evaluator only passes or fails a response.
+	if k.Unit == UnitScore && !k.NoDirection {
+		factor /= 2
 	}
 	return factor
 }

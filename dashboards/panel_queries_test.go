@@ -199,7 +199,7 @@ func TestEveryMetricIsShown(t *testing.T) {
 // the reason.
 var shownDifferently = map[string][]string{
 	"by a label":              {"Bot messages", "Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Run success rate", "Tool error rate", "Guardrail flag rate", "Guardrail block rate", "Average evaluation score", "Chats with a topic", "Chats by topic", "Tool calls", "Guardrail checks"},
-	"over time":               {"Human agent messages", "Return visits"},
+	"over time":               {"Human agent messages", "Return visits", "Score by evaluator"},
 	"by the hour of each day": {"Messages by weekday", "Messages by hour of the day"},
 	"as a median or p95":      {"Average bot response time", "Average LLM latency"},
 }

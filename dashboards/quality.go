@@ -54,7 +54,7 @@ func qualityBoard(b *board) {
 			kpi("Count", all).
 			column("Percentage", b.total(all, judge, judgment).Per(b.total(all, judge)), units[collectors.UnitRatio]...).sortBy("Count").
 			noValue(noEvaluation).withWidth(9),
-		b.lines("Average evaluation score", "Average score from each evaluator, from 0 (worst) to 1 (best).").
+		b.lines("Average evaluation score", collectors.ScoreByEvaluator.Description).
 			partsOver(collectors.AverageGrade, collectors.Evaluator).set(unit(unitPlain), axisMax(1)).noValue("No recent data on scores"),
 	)
 }

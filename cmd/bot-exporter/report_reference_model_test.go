@@ -323,6 +323,11 @@ var kpiRules = map[string]func(*referencePeriod) float64{
 	"Average score, 0 to 1": func(c *referencePeriod) float64 {
 		return c.average(event.EvaluationGiven, func(e *event.Event) (float64, bool) { return float64(e.Grade) / 1e9, e.HasGrade })
 	},
+	"Score by evaluator": func(c *referencePeriod) float64 {
+		return c.average(event.EvaluationGiven, func(e *event.Event) (float64, bool) {
+			return float64(e.Grade) / 1e9, e.HasGrade && e.Evaluator == c.item
+		})
+	},
 
 	"Messages of a user on one day": func(c *referencePeriod) float64 { return c.mean("bot_user_messages") },
 

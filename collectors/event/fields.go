@@ -298,7 +298,7 @@ var fields = [...]Field{
 		Doc: "Result of the evaluation as a short label, such as `correct`. Required if `score` is absent"},
 	{In: "data", Name: "score", Type: TypeGrade, on: kindSetOf(EvaluationGiven),
 		count: func(e *Event) *uint64 { return &e.Grade }, present: func(e *Event) *bool { return &e.HasGrade },
-		Doc: "Result of the evaluation as a number from 0 (worst) to 1 (best). Required if `label` is absent"},
+		Doc: "Result of the evaluation as a number from 0 to 1. A high score can be good or bad. Required if `label` is absent"},
 
 	{In: "data", Name: "agent", Type: TypeObject, on: agentEventKinds, required: kindSetOf(AgentTriggered, AgentFinished),
 		Doc: "The AI agent or workflow that ran, made the call, or wrote the response"},

@@ -56,7 +56,7 @@ var kpiRows = []struct {
 	{"LLM calls, tokens and cost", `bot.llm.called"`, []string{"LLM calls", "LLM error rate", "Average LLM latency", "LLM cost by currency", "Unpriced LLM calls"}},
 	{"Tool calls", `bot.tool.called"`, []string{"Tool calls", "Tool error rate"}},
 	{"Guardrail checks and evaluations", `bot.guardrail.checked"`, []string{
-		"Guardrail checks", "Guardrail flag rate", "Guardrail block rate", "Evaluations", "Average evaluation score",
+		"Guardrail checks", "Guardrail flag rate", "Guardrail block rate", "Evaluations", "Average evaluation score", "Score by evaluator",
 	}},
 }
 

@@ -334,7 +334,7 @@ class EvaluationGiven(Common):
     label: NotRequired[str]
     """Result of the evaluation as a short label, such as `correct`. Required if `score` is absent."""
     score: NotRequired[float]
-    """Result of the evaluation as a number from 0 (worst) to 1 (best). Required if `label` is absent."""
+    """Result of the evaluation as a number from 0 to 1. A high score can be good or bad. Required if `label` is absent."""
 
 
 class BotEvent(TypedDict):

@@ -273,7 +273,7 @@ export interface EvaluationGiven extends Common {
   evaluator: string;
   /** Result of the evaluation as a short label, such as `correct`. Required if `score` is absent. */
   label?: string | undefined;
-  /** Result of the evaluation as a number from 0 (worst) to 1 (best). Required if `label` is absent. */
+  /** Result of the evaluation as a number from 0 to 1. A high score can be good or bad. Required if `label` is absent. */
   score?: number | undefined;
 }
 

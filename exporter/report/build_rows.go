@@ -112,7 +112,7 @@ func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 		}
 		row.ChartValues = nil
 		for i := range m.ChartSpans {
-			if item == "" {
+			if hasChartValues(k) {
 				row.ChartValues = append(row.ChartValues, number(2*len(m.spans)+i))
 			}
 		}

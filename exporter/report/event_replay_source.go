@@ -173,7 +173,7 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 			for _, s := range c.Series {
 				l.parts[i][side] = append(l.parts[i][side], len(l.terms))
 				t := newTerm(s, q.labels(k), q.UserWindow)
-				t.isList = len(k.GroupBy) > 0
+				t.isList = !hasChartValues(k)
 				l.terms = append(l.terms, t)
 			}
 		}

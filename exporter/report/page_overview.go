@@ -26,7 +26,7 @@ type card struct {
 	More               int // the number of figures that only the KPI's section shows
 }
 
-// changeList lists the significant changes in one direction.
+// changeList lists the significant changes that have the same verdict.
 type changeList struct {
 	Title, Verdict, Note string
 	Figures              []figure // ID is the target of the link
@@ -57,6 +57,8 @@ func (b *pageBuilder) overview() *overview {
 			o.Changes = append(o.Changes, b.changeList("What got worse", "worse", block))
 		case "Significantly better":
 			o.Changes = append(o.Changes, b.changeList("What got better", "better", block))
+		case evaluatorChangesTitle:
+			o.Changes = append(o.Changes, evaluatorChangeList(block))
 		case "Significant changes":
 			o.Changes = append(o.Changes, changeList{Title: "What got worse or better", Note: block.Note})
 		default:

@@ -84,6 +84,7 @@ var releasedKeys = [][2]string{
 	{"Quality", "Blocked"},
 	{"Quality", "Evaluations"},
 	{"Quality", "Average score, 0 to 1"},
+	{"Quality", "Score by evaluator"},
 }
 
 // everyKPISource is a Source that has one value for every KPI, so that no list is empty.

@@ -22,7 +22,7 @@ type Query struct {
 	Previous   TimeRange // the period that it is compared with
 	KPIs       []collectors.KPI
 	Spans      []TimeRange
-	ChartSpans int              // how many of the last Spans are only for charts, which need no values of KPIs that are lists
+	ChartSpans int              // how many of the last Spans are only for charts; see hasChartValues
 	By         []metric.Label   // labels to group every KPI by: bot, channel, both or neither
 	UserWindow string           // rolling window for unique users, such as 7d
 	Filter     Pair             // the bot and channel to report on; the KPIs are already restricted to them
@@ -34,11 +34,15 @@ type Query struct {
 
 // spansOf returns the time spans for which k is requested.
 func (q *Query) spansOf(k *collectors.KPI) []TimeRange {
-	if len(k.GroupBy) > 0 {
-		return q.tableSpans()
+	if hasChartValues(k) {
+		return q.Spans
 	}
-	return q.Spans
+	return q.tableSpans()
 }
+
+// hasChartValues reports whether k is read for each step of the charts. Most lists are not, because they
+// are large and have no chart. The scores of evaluators are, because the summary tests each step.
+func hasChartValues(k *collectors.KPI) bool { return len(k.GroupBy) == 0 || k.NoDirection }
 
 // tableSpans returns the time spans that are not only for charts.
 func (q *Query) tableSpans() []TimeRange { return q.Spans[:len(q.Spans)-q.ChartSpans] }

@@ -13,7 +13,7 @@ type term struct {
 	series   collectors.Series
 	matchers []matcher
 	by       []int // indexes of the labels to group by
-	isList   bool  // the KPI is a list, so charts do not need the term
+	isList   bool  // the KPI is a list that charts do not need; see hasChartValues
 }
 
 type matcher struct {

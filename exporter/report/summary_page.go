@@ -40,7 +40,9 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 				m.KPIs = append(m.KPIs, *k)
 			}
 			if isTested(k) {
-				m.KPIs = append(m.KPIs, collectors.Number(k.Name, "", k.Denominator))
+				cases := collectors.Number(k.Name, "", k.Denominator)
+				cases.GroupBy, cases.NoDirection = k.GroupBy, k.NoDirection
+				m.KPIs = append(m.KPIs, cases)
 			}
 		}
 	}
@@ -50,9 +52,9 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	return m
 }
 
-// isTested reports whether the summary tests the KPI's changes for significance. It does not test
-// lists, such as a rate by topic, because it has only one sample size for each bot.
-func isTested(k *collectors.KPI) bool { return k.Testable() && len(k.GroupBy) == 0 }
+// isTested reports whether the summary tests the KPI's changes for significance. The only list that it
+// tests is the list of evaluators, whose scores have no meaningful total.
+func isTested(k *collectors.KPI) bool { return k.Testable() && hasChartValues(k) }
 
 // botRows returns the per-bot rows of each KPI in the summary query.
 func (m *builder) botRows() (list []kpiByBot) {
@@ -70,6 +72,7 @@ const (
 	linesPerPage    = 44 // lines available below the title
 	headingLines    = 4  // lines used by a block's heading and note
 	maxSummaryItems = 8  // maximum number of changes, and of alerts, so that the table of bots still fits
+	minBotLines     = 3  // lines that the table of bots gets even if the other sections fill the page
 )
 
 // summary returns the sections of the summary page: significant changes, alerts, the main KPIs of
@@ -93,7 +96,7 @@ func (r *Report) summary() []block {
 	for _, b := range list {
 		linesLeft -= len(b.Lines) + headingLines
 	}
-	return slices.Insert(list, at, r.botTable(linesLeft))
+	return slices.Insert(list, at, r.botTable(max(linesLeft, minBotLines)))
 }
 
 // significantChanges returns the statistically significant changes in the bots' ratios and scores,
@@ -102,7 +105,7 @@ func (r *Report) significantChanges() (list []block) {
 	scores := map[*Row]float64{} // significance of each row's change; positive for an improvement
 	for i := range r.perBot {
 		k := &r.perBot[i]
-		if !isTested(&k.KPI) {
+		if !isTested(&k.KPI) || k.NoDirection {
 			continue
 		}
 		for n := range k.rows {
@@ -119,16 +122,12 @@ func (r *Report) significantChanges() (list []block) {
 			}
 		}
 	}
-	rows := slices.SortedFunc(maps.Keys(scores), func(a, b *Row) int {
-		return cmp.Or(cmp.Compare(math.Abs(scores[b]), math.Abs(scores[a])), strings.Compare(a.Group[0]+a.KPI, b.Group[0]+b.KPI))
-	})
-	rows = rows[:min(len(rows), maxSummaryItems)]
+	rows := mostSignificant(scores)
 	for _, title := range []string{"Significantly worse", "Significantly better"} {
 		b := block{Title: title, Columns: comparisonColumns}
 		for _, row := range rows {
 			if scores[row] > 0 == (title == "Significantly better") {
-				b.Lines = append(b.Lines, []string{row.Group[0] + ": " + row.KPI,
-					FormatValue(row.Unit, row.Value), FormatValue(row.Unit, row.Previous), row.change()})
+				b.Lines = append(b.Lines, changeLine(row))
 			}
 		}
 		if b.Lines != nil {
@@ -137,11 +136,28 @@ func (r *Report) significantChanges() (list []block) {
 	}
 	if len(list) > 0 {
 		list[len(list)-1].Note = truncationNote("most significant changes", len(rows), len(scores))
-	} else if _, missing := r.comparisonGap(); !missing {
+	}
+	if evaluators := r.evaluatorChanges(); evaluators.Lines != nil {
+		list = append(list, evaluators)
+	}
+	if _, missing := r.comparisonGap(); len(list) == 0 && !missing {
 		list = []block{{Title: "Significant changes",
 			Note: "No rate or score of any bot changed significantly from the previous period."}}
 	}
 	return list
+}
+
+// mostSignificant returns the rows that the summary has room for, with the most significant change first.
+func mostSignificant(scores map[*Row]float64) []*Row {
+	rows := slices.SortedFunc(maps.Keys(scores), func(a, b *Row) int {
+		return cmp.Or(cmp.Compare(math.Abs(scores[b]), math.Abs(scores[a])), strings.Compare(a.Group[0]+a.KPI, b.Group[0]+b.KPI))
+	})
+	return rows[:min(len(rows), maxSummaryItems)]
+}
+
+// changeLine returns the cells that show the change of a bot's row under comparisonColumns.
+func changeLine(row *Row) []string {
+	return []string{row.Group[0] + ": " + row.KPI, FormatValue(row.Unit, row.Value), FormatValue(row.Unit, row.Previous), row.change()}
 }
 
 // stepSignificance is the significance that a single step of a chart must reach. It corresponds to five
@@ -151,7 +167,8 @@ const stepSignificance = 4
 // worstStep finds a deterioration that is too short to show in the value of the whole period, such as an
 // outage. It compares each step of the row's chart with the previous period, or with the earlier
 // steps if there is no previous value. cases holds the sample sizes. The results are a row for the worst step and
-// its significance, which is negative. The row is nil if no step is significantly worse.
+// its significance, which is negative. The row is nil if no step is significantly worse. For a KPI without
+// a direction, the worst step is the step with the most significant change.
 func (r *Report) worstStep(k *collectors.KPI, row, cases *Row) (worst *Row, significance float64) {
 	if len(row.ChartValues) < 2 || len(cases.ChartValues) != len(row.ChartValues) {
 		return nil, 0
@@ -168,7 +185,9 @@ func (r *Report) worstStep(k *collectors.KPI, row, cases *Row) (worst *Row, sign
 		}
 		sum, total = sum+v*n, total+n
 		score := k.Significance(v, before, n, casesBefore)
-		if !k.LowIsBad {
+		if k.NoDirection {
+			score = -math.Abs(score)
+		} else if !k.LowIsBad {
 			score = -score
 		}
 		if score <= significance {

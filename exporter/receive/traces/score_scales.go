@@ -7,7 +7,7 @@ import (
 )
 
 // This file chooses the scale of scores that declare no range. A single score cannot show its scale,
-// because 1 is the best score from 0 to 1 but the worst from 1 to 5. Each name therefore has the scale
+// because 1 is the top score from 0 to 1 but the lowest from 1 to 5. Each name therefore has the scale
 // that its scores have supported so far.
 
 // scale is a range that scores without a declared range can lie in.
