@@ -78,6 +78,24 @@ func TestVerdictAdviceFitsTheBotAndTheKPI(t *testing.T) {
 	require.Contains(t, text, "Rejected message.bot events rose from 2 to 480 (reason: invalid_value).\n\nVerdict: significantly more events")
 }
 
+func TestApprovalPointsOutAChangedEvaluationScore(t *testing.T) {
+	score := verdict.Change{KPI: collectors.KPI{Name: "Score by evaluator: toxicity", Unit: collectors.UnitScore},
+		Old: 0.05, New: 0.6, Difference: 0.55, Margin: 0.1, Assessment: verdict.Changed}
+	steady := verdict.Comparison{Verdict: verdict.MayStay}
+	changed := verdict.Comparison{Verdict: verdict.MayStay, KPIs: []verdict.Change{score}}
+	for name, r := range map[string]verdict.Result{
+		"the only bot":      {Comparison: changed},
+		"one of two bots":   {Comparison: steady, Bots: []verdict.BotResult{{Bot: "bank", Comparison: steady}, {Bot: "shop", Comparison: changed}}},
+		"all bots together": {Comparison: changed, Bots: []verdict.BotResult{{Bot: "bank", Comparison: steady}, {Bot: "shop", Comparison: steady}}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			text := verdictText(t, r, "")
+			require.Regexp(t, `Score by evaluator: toxicity +0.05 +0.60 +\+0.55 +±0.10 +changed\n`, text)
+			require.Contains(t, text, "but an evaluation score changed. Check the change before you keep the release.\n")
+		})
+	}
+}
+
 func TestToleranceMustBeAPercentage(t *testing.T) {
 	var p percentage
 	for text, want := range map[string]string{"25%": "25%", "0": "0%", "300%": "300%"} {

@@ -39,6 +39,8 @@ func printVerdict(out io.Writer, r *verdict.Result, bot string, next followUp) e
 	case r.Verdict == verdict.TooFewChats:
 		fmt.Fprintf(w, "Verdict: there are too few chats to judge the release. Try again after %s.\n",
 			cli.Plural(r.ChatsNeeded, "more chat"))
+	case hasChangedScore(r):
+		fmt.Fprintln(w, "Verdict: no KPI is significantly worse, but an evaluation score changed. Check the change before you keep the release.")
 	default:
 		fmt.Fprintln(w, "Verdict: no KPI is significantly worse, so you can keep the release.")
 	}
@@ -67,6 +69,19 @@ func printable(text string) string { return strings.Map(metric.Printable, text) 
 
 func isWorse(k verdict.Change) bool { return k.Assessment == verdict.Worse }
 
+func isChanged(k verdict.Change) bool { return k.Assessment == verdict.Changed }
+
+// needsAttention reports whether a KPI is worse or an evaluation score changed.
+func needsAttention(c *verdict.Comparison) bool {
+	return slices.ContainsFunc(c.KPIs, isWorse) || slices.ContainsFunc(c.KPIs, isChanged)
+}
+
+// hasChangedScore reports whether an evaluation score changed for any bot, or for all bots together.
+func hasChangedScore(r *verdict.Result) bool {
+	return slices.ContainsFunc(r.KPIs, isChanged) ||
+		slices.ContainsFunc(r.Bots, func(b verdict.BotResult) bool { return slices.ContainsFunc(b.KPIs, isChanged) })
+}
+
 // printComparisons prints the KPIs of each bot, and reports whether it has printed a table.
 func printComparisons(w io.Writer, r *verdict.Result) (printed bool) {
 	if len(r.Bots) <= 1 {
@@ -81,19 +96,20 @@ func printComparisons(w io.Writer, r *verdict.Result) (printed bool) {
 			fmt.Fprintln(w)
 		}
 	}
-	if slices.ContainsFunc(r.KPIs, isWorse) {
+	if needsAttention(&r.Comparison) {
 		fmt.Fprintln(w, "All bots together")
 		printed = printChanges(w, &r.Comparison) || printed
 	}
 	return printed
 }
 
-// minChatsForTable is the number of chats below which the KPIs are only noise, unless one is worse.
+// minChatsForTable is the number of chats below which the KPIs are only noise, unless one needs attention.
 const minChatsForTable = 30
 
 // printChanges prints a tab-separated table of the changes, and reports whether it has done so.
 func printChanges(w io.Writer, c *verdict.Comparison) bool {
-	if len(c.KPIs) == 0 || min(c.Old, c.New) < minChatsForTable && len(c.Doubts) == 0 && !slices.ContainsFunc(c.KPIs, isWorse) {
+	onlyNoise := min(c.Old, c.New) < minChatsForTable && len(c.Doubts) == 0 && !needsAttention(c)
+	if len(c.KPIs) == 0 || onlyNoise {
 		return false
 	}
 	fmt.Fprintln(w, "KPI\tOld\tNew\tChange\tMargin of error\tResult")
@@ -106,7 +122,7 @@ func printChanges(w io.Writer, c *verdict.Comparison) bool {
 		if k.Difference < 0 && formatDifference(k.Unit, -k.Difference) != formatDifference(k.Unit, 0) {
 			sign = "-"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\n", k.Name, report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\n", printable(k.Name), report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
 			sign, formatDifference(k.Unit, math.Abs(k.Difference)), formatDifference(k.Unit, k.Margin), result)
 	}
 	if len(c.NotMeasured) > 0 {

@@ -51,6 +51,7 @@ type part struct {
 	counts  [numCounters]float32
 	replies []float32 // response times in seconds
 	costs   []cost
+	scores  []evaluatorScores
 }
 
 type cost struct {
@@ -212,6 +213,9 @@ func (c *Collector) onFact(tracked *chats.Chat, f *session.Fact) {
 	p.count(f)
 	if f.Kind == event.LLMCalled && f.HasCost {
 		p.addCost(c.intern(f.Currency), float64(f.Cost)/1e9)
+	}
+	if f.Kind == event.EvaluationGiven && f.HasGrade {
+		ch.parts[ch.replier].addScore(c.intern(f.Evaluator), float64(f.Grade)/1e9)
 	}
 }
 

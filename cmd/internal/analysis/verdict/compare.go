@@ -65,6 +65,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	if !c.canary {
 		c.compareVolume(alpha)
 	}
+	c.compareEvaluators(budget)
 	c.checkLatestReplies()
 	switch {
 	case slices.ContainsFunc(c.KPIs, func(k Change) bool { return k.Assessment == Worse }):

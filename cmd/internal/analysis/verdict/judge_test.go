@@ -35,7 +35,8 @@ type behavior struct {
 	latency, hours                                     time.Duration
 	dropped, rejected                                  event.Kind
 	accepts, hidesFallbacks, unreadable, chatlessCalls bool
-	other                                              *behavior // serves a fifth of the turns
+	passRates                                          map[string]float64 // by evaluator; each chat gets a score of 0 or 1
+	other                                              *behavior          // serves a fifth of the turns
 }
 
 func healthy() behavior {
@@ -129,6 +130,9 @@ func (s *stream) chat(at time.Time, first *behavior) {
 	}
 	if s.chance(0.05) {
 		emit(event.Event{Kind: event.Custom, Key: "purchase"})
+	}
+	for _, evaluator := range slices.Sorted(maps.Keys(b.passRates)) {
+		emit(event.Event{Kind: event.EvaluationGiven, Evaluator: evaluator, HasGrade: true, Grade: uint64(1e9 * oneIf(s.chance(b.passRates[evaluator])))})
 	}
 }
 

@@ -23,6 +23,7 @@ const (
 	Better          = "better"
 	NotSignificant  = "no change seen"
 	WithinTolerance = "within tolerance" // a significant change for the worse that is too small to matter
+	Changed         = "changed"          // a significant change in an evaluator's score, which can be good or bad
 )
 
 // ErrNoChats indicates that a release has no chats at all.
