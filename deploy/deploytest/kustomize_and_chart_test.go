@@ -240,13 +240,16 @@ func TestKustomizationsAreValid(t *testing.T) {
 // effect.
 func TestDocumentedKustomizeOverlayWorks(t *testing.T) {
 	blocks := regexp.MustCompile("(?ms)^( *)```yaml\n(.*?)^ *```$").FindAllStringSubmatch(read(t, filepath.Join(deploy, "kubernetes/README.md")), -1)
-	require.Len(t, blocks, 2)
+	require.Len(t, blocks, 3)
 	text := ""
 	for _, b := range blocks { // A block in a numbered list is indented.
 		text += regexp.MustCompile("(?m)^"+b[1]).ReplaceAllString(b[2], "")
 	}
 	dir := t.TempDir()
 	require.NoError(t, os.CopyFS(filepath.Join(dir, "shipped"), os.DirFS(filepath.Join(deploy, "kubernetes"))))
+	generated := withoutOptionalRules(t, rules.Defaults())["kubernetes/prometheusrule.yaml"]
+	require.NoError(t, os.MkdirAll(filepath.Join(dir, "generated/kubernetes"), 0o700))
+	require.NoError(t, os.WriteFile(filepath.Join(dir, "generated/kubernetes/prometheusrule.yaml"), generated, 0o600))
 	text = strings.Replace(text, "[bot-exporter/deploy/kubernetes]", "[shipped]", 1)
 	require.NoError(t, os.WriteFile(filepath.Join(dir, "kustomization.yaml"), []byte(text), 0o600))
 	text = succeeds(t, ".", proctest.Tool(t, "KUSTOMIZE"), dir)
@@ -259,6 +262,7 @@ func TestDocumentedKustomizeOverlayWorks(t *testing.T) {
 	assert.Equal(t, manifest{"name": "BOT_EXPORTER_NATS_URL", "value": "nats://nats.nats:4222"}, at(container(t, all), "env").([]any)[1])
 	assert.Contains(t, args, "--time.zone=Europe/Rome")
 	assert.Equal(t, "bots", at(ofKind(t, all, "StatefulSet"), "metadata", "namespace"))
+	assert.Equal(t, manifests(t, string(generated))[0]["spec"], ofKind(t, all, "PrometheusRule")["spec"])
 	assert.Len(t, at(ofKind(t, all, "NetworkPolicy"), "spec", "egress").([]any)[0].(manifest)["ports"], 4)
 	security := at(ofKind(t, all, "StatefulSet"), "spec", "template", "spec", "securityContext")
 	assert.Equal(t, true, at(security, "runAsNonRoot"))

@@ -1,0 +1,66 @@
+package deploytest
+
+import (
+	"os"
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+// withoutOptionalRules returns the rule files that cfg generates without the optional recording rules.
+func withoutOptionalRules(t *testing.T, cfg rules.Config) map[string][]byte {
+	t.Helper()
+	cfg.OptionalRecords = false
+	files, err := rules.Generate(cfg)
+	require.NoError(t, err)
+	return files
+}
+
+// recordLines returns the lines of a manifest that name a recorded series.
+func recordLines(text string) []string {
+	return regexp.MustCompile(`- record: \S+`).FindAllString(text, -1)
+}
+
+func TestChartLeavesOutTheSameRulesAsTheGenerator(t *testing.T) {
+	cfg := rules.Defaults()
+	cfg.Replicas = []string{"instance"}
+	cfg.GrafanaURL = "https://grafana.example.com"
+	want := manifests(t, string(withoutOptionalRules(t, cfg)["kubernetes/prometheusrule.yaml"]))[0]
+
+	text := render(t, `prometheusRule: {enabled: true, optionalRecordingRules: false, grafanaUrl: "https://grafana.example.com"}`)
+	require.Regexp(t, sumAcrossRestarts, text)
+	restored := sumAcrossRestarts.ReplaceAllString(text, "max without (instance, pod) ($1)")
+	assert.Equal(t, want["spec"], ofKind(t, manifests(t, restored), "PrometheusRule")["spec"])
+}
+
+func TestDocumentedChartInstallLeavesOutOptionalRules(t *testing.T) {
+	cmd := helm(t, chart, "")
+	for _, option := range regexp.MustCompile(`--set prometheusRule\.\S+`).FindAllString(block(t, chartPage, "helm install"), -1) {
+		cmd.Args = append(cmd.Args, strings.Fields(option)...)
+	}
+	want := withoutOptionalRules(t, rules.Defaults())["kubernetes/prometheusrule.yaml"]
+	assert.Equal(t, recordLines(string(want)), recordLines(proctest.Run(t, cmd)))
+}
+
+func TestChartUpgradeKeepsRecordedSeries(t *testing.T) {
+	const values = `prometheusRule: {enabled: true}`
+	for release, old := range releasedCharts(t) {
+		t.Run(release, func(t *testing.T) {
+			before := recordLines(proctest.Run(t, helm(t, old, values)))
+			require.NotEmpty(t, before)
+			assert.Subset(t, recordLines(proctest.Run(t, helm(t, chart, values))), before, "with the same values")
+
+			// "helm upgrade --reuse-values" uses the previous chart's values.yaml instead of the new chart's.
+			reused := t.TempDir()
+			require.NoError(t, os.CopyFS(reused, os.DirFS(chart)))
+			require.NoError(t, os.WriteFile(reused+"/values.yaml", []byte(read(t, old+"/values.yaml")), 0o600))
+			assert.Subset(t, recordLines(proctest.Run(t, helm(t, reused, values))), before, "with --reuse-values")
+		})
+	}
+}
