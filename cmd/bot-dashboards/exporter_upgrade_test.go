@@ -351,9 +351,10 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 			list = append(list, 0) // the old release lacks this series, so treat its value as 0
 		}
 		low, high := slices.Min(list), slices.Max(list)
-		slack := 0.05 * high
+		size := math.Abs(high) // a change since the previous period can be negative
+		slack := 0.05 * size
 		if strings.Contains(what, "[1h]") {
-			slack = high * float64(backfillStep) / float64(time.Hour) // Prometheus extrapolates before the first sample
+			slack = size * float64(backfillStep) / float64(time.Hour) // Prometheus extrapolates before the first sample
 		}
 		if strings.Contains(what, "the day of the upgrade") && strings.Contains(what, "histogram_quantile") {
 			// Allow quantiles a wide tolerance. A subquery can miss the single scrape in which a
