@@ -52,6 +52,11 @@ var (
 		"Percentage of feedback ratings that are thumbs down, ignoring neutral ratings. If a user changes a rating, only the latest "+
 			"rating counts.",
 		rated(event.Negative), PositiveShare.Denominator).formerly("Negative share").bounded(0, 1)
+	// NegativeFirstShare ignores changed ratings. Alerts use it because it is based on counters, so its
+	// value remains right if the exporter loses its state.
+	NegativeFirstShare = Ratio("", "",
+		All(Feedback).Is(Rating.Name, event.Negative), All(Feedback).Is(Rating.Name, event.Positive, event.Negative))
+
 	Reviewable = Number("Reviewable responses",
 		"Number of bot responses that users could rate with thumbs up or thumbs down, whether or not they did.",
 		All(ReviewableResponses)).formerly("Offered for rating")

@@ -41,8 +41,12 @@ var (
 	AverageScore = KPI{Name: "CSAT score", Unit: UnitScore,
 		Description: "Average customer satisfaction (CSAT) rating, from 1 (very unsatisfied) to 5 (very satisfied). " +
 			"Only the latest rating of each chat is counted.",
-		Numerator:   NetChange(CSATPoints).withLegacy(Mean("", "", UnitScore, All(CSATScore)).Numerator),
+		Numerator:   NetChange(CSATPoints).withLegacy(AverageFirstScore.Numerator),
 		Denominator: allVotes}.bounded(1, 5).lowIsBad().primary()
+	// AverageFirstScore ignores changed ratings. Alerts use it because it is based on counters, so its
+	// value remains right if the exporter loses its state.
+	AverageFirstScore = Mean("", "", UnitScore, All(CSATScore))
+
 	Votes = Number("Total number of votes",
 		"Number of chats that received a CSAT rating. A changed rating is not counted again.",
 		All(CSATScore))

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+	"github.com/prometheus/common/model"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
@@ -17,7 +18,7 @@ import (
 // rules, including the rules for per-bot overrides. The key identifies the alert in the
 // configuration. The result is nil if the alert is disabled.
 func (b *board) alertChart(title, key string) *panel {
-	list := slices.DeleteFunc(slices.Clone(b.alertRules), func(a *rules.Alert) bool { return a.Key != key })
+	list := b.rulesOf(key)
 	if len(list) == 0 {
 		return nil
 	}
@@ -28,21 +29,28 @@ func (b *board) alertChart(title, key string) *panel {
 
 	p.set(units[list[0].Signal.Unit]...)
 	scaled := func(e promql.Expr) promql.Expr { return e }
-	if limit := time.Duration(list[0].Signal.Limit); limit > 0 {
-		scaled, _ = p.durationAxis(limit.Seconds())
+	limit := time.Duration(list[0].Signal.Limit).Seconds()
+	if limit > 0 {
+		scaled, limit = p.durationAxis(limit)
+	}
+	// A fixed duration needs no query, unless overrides make it depend on the selected bot.
+	fixed := limit > 0 && len(list) == 1
+	if fixed {
+		p.limitLine(upperLimit(limit))
 	}
 
-	var drawn []string
+	var drawn []string // the query and the legend of each line, because several rules can share a line
 	draw := func(a *rules.Alert, name string, e promql.Expr, fields ...field) bool {
 		text, _ := e.PromQL() // query reports the error
-		if slices.Contains(drawn, text) {
+		legend := signalLegend(a, name)
+		if slices.Contains(drawn, text) || slices.Contains(drawn, legend) {
 			return false
 		}
-		drawn = append(drawn, text)
-		p.query(signalLegend(a, name), false, "", e, fields...)
+		drawn = append(drawn, text, legend)
+		p.query(legend, false, "", e, fields...)
 		return true
 	}
-	colors, values := []string{primary, second, third}, 0
+	colors, values := []string{primary, second, third, positive}, 0
 	for _, a := range list {
 		value, threshold := a.Signal.Queries(b.scope, scaled)
 		if worst {
@@ -55,7 +63,12 @@ func (b *board) alertChart(title, key string) *panel {
 		if draw(a, a.Signal.Value, value, style...) {
 			values++
 		}
-		draw(a, cmp.Or(a.Signal.Reference, "threshold"), threshold, referenceStyle(a.Signal)...)
+		if !fixed {
+			draw(a, cmp.Or(a.Signal.Reference, "threshold"), threshold, referenceStyle(a)...)
+		}
+	}
+	if slices.ContainsFunc(list, comparesWithUsual) {
+		p.chart(withoutFill)
 	}
 	if list[0].Signal.Unit == collectors.UnitScore {
 		// A score moves too little to be legible on an axis that starts at 0.
@@ -64,11 +77,35 @@ func (b *board) alertChart(title, key string) *panel {
 	return p.noValue("No data in this time range")
 }
 
-// referenceStyle returns the style of the line that a signal's value is compared with. A measured
+// rulesOf returns the rules of an alert, without the incident rule that combines them.
+func (b *board) rulesOf(key string) []*rules.Alert {
+	return slices.DeleteFunc(slices.Clone(b.alertRules), func(a *rules.Alert) bool { return a.Key != key || a.Incident })
+}
+
+// ruleWindows returns the distinct windows of an alert's rules, shortest first. The window label of
+// each rule must be a duration.
+func (b *board) ruleWindows(key string) []rules.Duration {
+	var windows []rules.Duration
+	for _, a := range b.rulesOf(key) {
+		w, err := model.ParseDuration(a.Window)
+		b.errs = append(b.errs, err)
+		windows = append(windows, rules.Duration(w))
+	}
+	slices.Sort(windows)
+	return slices.Compact(windows)
+}
+
+// comparesWithUsual reports whether a rule fires if its KPI is worse than usual.
+func comparesWithUsual(a *rules.Alert) bool { return a.Labels["baseline"] == "usual" }
+
+// referenceStyle returns the style of the line that a rule's value is compared with. A measured
 // reference, such as the number of user messages, is as prominent as the value.
-func referenceStyle(s rules.Signal) []field {
+func referenceStyle(a *rules.Alert) []field {
+	if comparesWithUsual(a) {
+		return dashed() // gray, because the line is not a threshold
+	}
 	style := append(slices.DeleteFunc(dashed(), func(f field) bool { return f.Id == "color" }), color(negative))
-	if s.Reference != "" {
+	if a.Signal.Reference != "" {
 		style = append(slices.DeleteFunc(style, func(f field) bool { return f.Id == "custom.lineWidth" }), custom("lineWidth", 2))
 	}
 	return style
@@ -120,9 +157,13 @@ var plainText = strings.NewReplacer("$", "", "{", "", "}", "", "[[", "[").Replac
 func describeAlert(list []*rules.Alert, worst bool) string {
 	text := "The value that the alert " + list[0].Name + " watches. " + list[0].Meaning + "\n\n"
 	for _, a := range list {
-		if a.Labels["override"] == "" {
+		if a.Labels["override"] == "" && !comparesWithUsual(a) {
 			text += "- It fires if " + a.Threshold + ".\n"
 		}
+	}
+	if slices.ContainsFunc(list, comparesWithUsual) {
+		text += "- It fires if the value is far worse than usual. The dashed gray line shows the same time last week. The fewer " +
+			"events there are, the further from that line the value must be.\n"
 	}
 	text += "\nThe alert checks each bot and channel separately. "
 	if worst {

@@ -49,6 +49,28 @@ rules:
 	}
 }
 
+func TestSegmentChartHasALineWhileOnlyTheIncidentRuleFires(t *testing.T) {
+	var history promtest.History
+	for _, segment := range []string{"acme", "globex"} {
+		labels := fmt.Sprintf(`job="j",bot="shop",channel="web",segment=%q`, segment)
+		history.Load(t, time.Minute, `bot_segment_chats_total{outcome="contained",`+labels+"} 0+3x180")
+		history.Load(t, time.Minute, `bot_segment_chats_total{outcome="abandoned",`+labels+"} 0+1x180")
+	}
+	history.Load(t, time.Minute, `ALERTS{module="segments",window="now",segment="acme",outcome="abandoned"} 1x180`)
+	boards := allDashboards(t)
+	panels := boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == "bot-segments" })].Panels
+	chart := panels[slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == "Segments with an alert" })]
+
+	end := time.Unix(0, 0).Add(3 * time.Hour)
+	got := map[string]float64{}
+	for _, q := range chart.Queries() {
+		for _, s := range history.At(t, View{Range: time.Hour, Step: time.Minute, End: end}.Fill(q.Expr), end) {
+			got[s.Metric.Get("segment")] = s.F
+		}
+	}
+	require.InDeltaMapValues(t, map[string]float64{"acme": 0.25}, got, 0.01)
+}
+
 func TestDisabledAlertHasNoChart(t *testing.T) {
 	b := loadBoard(t, "rules: {alerts: {BotFallbackRateHigh: {disabled: true}}}")
 	chatsBoard(b)

@@ -33,16 +33,29 @@ func (b *board) errorRateChart(title, description, alert string, k collectors.KP
 }
 
 // alertErrorRateChart is an errorRateChart that is grouped like its alert. A bot with few calls can
-// trigger the alert only in a longer window, so the chart adds those windows while they are above
-// the threshold.
+// trigger the alert only in one of its other windows, so the chart adds a line for each of them. To
+// keep the chart legible, these lines omit the rates that are too low or too uncertain for the alert.
 func (b *board) alertErrorRateChart(title, description, alert string, k collectors.KPI, by ...metric.Label) *panel {
+	// The rules on usual values need five errors. They fire below this rate only if there are enough calls for the first line.
+	const lowRate, fewErrors = 0.05, 5
+	s := rules.Settings[rules.Rate](b.cfg.Rules.Alerts, alert)
+	minRate, minErrors := min(lowRate, s.Above), min(fewErrors, math.Floor(s.Above*s.MinCount))
+	rate := func(w promql.Window) promql.Expr {
+		failed := b.scope.Count(k.Numerator, w, "", by...).Where(">=", minErrors)
+		return failed.Div(b.scope.Count(k.Denominator, w, "", by...)).Where(">", minRate)
+	}
+
 	p := b.errorRateChart(title, description, alert, k, by...).watchedBy(alert)
-	k.MissingIsZero = false // a rate of 0 is never above the threshold
-	for _, l := range b.limits(k) {
-		for _, w := range b.alertWindows(alert)[1:] {
-			p.series(legendOf(by)+", "+w.String(), b.errorRateScope(alert).KPI(k, sampledWindow(w), "", by...).Where(">", l.Critical))
-			*p.Description += fmt.Sprintf(" The rate over %s appears only while it is above the threshold.", w)
-		}
+	others := slices.DeleteFunc(b.ruleWindows(alert), func(w rules.Duration) bool { return w == b.alertWindows(alert)[0] })
+	for _, w := range others {
+		p.query(legendOf(by)+", "+w.String(), false, "", rate(windowOf(w)).AtEndOr(rate(sampledWindow(w))))
+	}
+	if len(others) > 0 {
+		*p.Description += fmt.Sprintf("\n\nThe rate over another window of the alert appears only while it is above %.3g%% "+
+			"and at least %v calls have failed.", 100*minRate, minErrors)
+	}
+	if slices.ContainsFunc(b.rulesOf(alert), comparesWithUsual) {
+		*p.Description += " The alert also fires below the threshold if a rate is far above its usual value."
 	}
 	return p
 }
@@ -51,15 +64,15 @@ func (b *board) alertErrorRateChart(title, description, alert string, k collecto
 // than the alert, so that a chart shows a problem before the alert fires.
 func (b *board) errorRateScope(alert string) promql.Scope {
 	s := b.scope
-	s.MinCount = math.Ceil(rules.Settings[rules.Share](b.cfg.Rules.Alerts, alert).MinCount / 4)
+	s.MinCount = math.Ceil(rules.Settings[rules.Rate](b.cfg.Rules.Alerts, alert).MinCount / 4)
 	return s
 }
 
 // alertWindows returns the windows of an alert on a share, shortest first. There is at least one.
 func (b *board) alertWindows(alert string) []rules.Duration {
-	windows := rules.Settings[rules.Share](b.cfg.Rules.Alerts, alert).Windows
+	windows := rules.Settings[rules.Rate](b.cfg.Rules.Alerts, alert).Windows
 	if len(windows) == 0 {
-		windows = rules.Settings[rules.Share](rules.Defaults().Alerts, alert).Windows
+		windows = rules.Settings[rules.Rate](rules.Defaults().Alerts, alert).Windows
 	}
 	return slices.Sorted(slices.Values(windows))
 }

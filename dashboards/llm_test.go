@@ -68,12 +68,24 @@ func TestLLMDashboardNamesTheFailingProvider(t *testing.T) {
 	require.InDelta(t, 0.45, latestLLMValues(t, "LLM error rate by bot", data)["shop web"], 0.01)
 }
 
-func TestLLMErrorRateOfAQuietBotUsesTheLongWindow(t *testing.T) {
-	data := promtest.History{
-		llmSeries("bot_llm_calls_total", 0.1, 0, 0, "provider", "openai", "model", "m"),
-		llmSeries("bot_llm_calls_total", 0.1, 0, 0, "provider", "openai", "model", "m", "error", "503"),
+func TestLLMErrorRateOfAQuietBotUsesTheLongWindows(t *testing.T) {
+	for name, c := range map[string]struct {
+		good, failed float64 // calls per minute
+		want         map[string]float64
+	}{
+		"half of the calls fail":          {0.1, 0.1, map[string]float64{"shop web, 3h": 0.5, "shop web, 6h": 0.5, "shop web, 1d": 0.5}},
+		"unusual but below the threshold": {0.276, 0.024, map[string]float64{"shop web, 6h": 0.08, "shop web, 1d": 0.08}},
+		"a low rate":                      {0.49, 0.01, map[string]float64{}},
+		"a single failure in a day":       {0.002, 0.0007, map[string]float64{}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			data := promtest.History{
+				llmSeries("bot_llm_calls_total", c.good, 0, 0, "provider", "openai", "model", "m"),
+				llmSeries("bot_llm_calls_total", c.failed, 0, 0, "provider", "openai", "model", "m", "error", "503"),
+			}
+			require.InDeltaMapValues(t, c.want, latestLLMValues(t, "LLM error rate by bot", data), 0.01)
+		})
 	}
-	require.InDeltaMapValues(t, map[string]float64{"shop web, 6h": 0.5}, latestLLMValues(t, "LLM error rate by bot", data), 0.01)
 }
 
 func TestRollingCostShowsItsThresholdOnceItIsNear(t *testing.T) {

@@ -3,12 +3,9 @@ package dashboards
 import (
 	"slices"
 
-	"github.com/prometheus/common/model"
-
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
-	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
 func segmentsModule() module {
@@ -95,16 +92,11 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 // and charts their rates. It draws the usual rate instead of the alert's threshold, whose query is too
 // long to read. The result is nil if the alert is disabled.
 func (b *board) segmentAlertChart(chats outcomeCounts) *panel {
-	var windows []string
-	for _, a := range b.alertRules {
-		if a.Key == segmentAlert && !slices.Contains(windows, a.Window) {
-			windows = append(windows, a.Window)
-		}
-	}
-	if windows == nil {
+	windows := b.ruleWindows(segmentAlert)
+	if len(windows) == 0 {
 		return nil
 	}
-	segment, window, module := collectors.Segment, metric.OneOf("window", windows...), metric.OneOf(alertModule.Name, moduleOf(b.UID))
+	segment, window, module := collectors.Segment, metric.Label{Name: "window"}, metric.OneOf(alertModule.Name, moduleOf(b.UID))
 	alerting := promql.Scope{}.Of(&metric.Def{
 		Name: alerts.Name, Type: alerts.Type, Labels: []metric.Label{module, segment, outcomeLabel, window},
 	}).Is(module, module.Values...)
@@ -116,19 +108,19 @@ func (b *board) segmentAlertChart(chats outcomeCounts) *panel {
 	}
 
 	p := b.lines("Segments with an alert", "Rates for which the alert "+segmentAlert+" is pending or firing at the end of the "+
-		"selected time range. Each point covers the alert's window before it.\n\n"+
+		"selected time range. Each point covers the window in the line's name.\n\n"+
 		"The dashed gray line is the segment's usual rate, in the 7 days that ended one day earlier. The alert's threshold is higher, by "+
 		"a margin that depends on the number of chats.\n\n"+
 		"The alert checks each bot and channel separately, but the chart combines the selected bots and channels.").
 		set(unit(unitShare)).chart(withoutFill).watchedBy(segmentAlert).noValue("No segment has an alert")
 	legend := legendOf([]metric.Label{segment, outcomeLabel})
-	for _, w := range windows {
-		length, err := model.ParseDuration(w)
-		b.errs = append(b.errs, err)
-		of := alerting.Is(window, w)
+	for i, w := range windows {
+		of := alerting.Is(window, w.String())
+		if i == len(windows)-1 {
+			of = alerting // the incident rule can outlast the others, and its segment needs a line too
+		}
 		// AtEndOr evaluates its receiver at the end already, and VictoriaMetrics returns nothing for nested @ modifiers.
-		p.query(legend+", last "+w, false, "", rate(promql.Window(w), "", of).
-			AtEndOr(rate(sampledWindow(rules.Duration(length)), "", of.AtEnd())))
+		p.query(legend+", last "+w.String(), false, "", rate(windowOf(w), "", of).AtEndOr(rate(sampledWindow(w), "", of.AtEnd())))
 	}
 	return p.series(legend+", usual", rate(week+":1h", promql.For(day), alerting.AtEnd()), dashed()...)
 }

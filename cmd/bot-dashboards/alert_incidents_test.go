@@ -10,14 +10,16 @@ import (
 	"testing"
 	"time"
 
+	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // incident is a problem of one bot that makes an alerting rule fire. It lasts until the present.
 type incident struct {
-	rule   string        // the alert's key, followed by the rule's window label if it has one
+	rule   string        // the alert's key, followed by the rule's window and baseline labels if it has them
 	length time.Duration // how long ago the problem began
 	series []growth
 
@@ -50,6 +52,14 @@ const (
 	startedChats    = "bot_chats_started_total"
 	handoverChats   = "bot_handover_chats_total"
 	messagesOfUsers = `bot_messages_total{sender="user"}`
+	messagesOfBot   = `bot_messages_total{sender="bot"}`
+	fallbackReplies = "bot_fallbacks_total"
+	containedChats  = `bot_chats_outcome_total{outcome="contained"}`
+	abandonedChats  = `bot_chats_outcome_total{outcome="abandoned"}`
+	csatRatings     = "bot_csat_score_count"
+	csatPoints      = "bot_csat_score_sum"
+	goodToolCalls   = `bot_tool_calls_total{tool="search"}`
+	badToolCalls    = `bot_tool_calls_total{tool="search",error="timeout"}`
 	botReplies      = `bot_response_seconds_count{sender="bot"}`
 	goodLLMCalls    = `bot_llm_calls_total{provider="openai",model="gpt-5"}`
 	badLLMCalls     = `bot_llm_calls_total{provider="openai",model="gpt-5",error="timeout"}`
@@ -67,6 +77,49 @@ func trafficStop(window string, length time.Duration, messages float64) incident
 		value: "^user messages", series: []growth{{messagesOfUsers, messages, 0}}}
 }
 
+// unusualIncidents returns an incident for each default rule that compares with usual values. The
+// traffic is set so that every window has the same number of events.
+func unusualIncidents() []incident {
+	var list []incident
+	for _, a := range rules.AlertRules(rules.Defaults()) {
+		if a.Labels["baseline"] != "usual" {
+			continue
+		}
+		parsed, _ := model.ParseDuration(a.Window)
+		window := time.Duration(parsed)
+		n, few := 300/window.Hours(), 8/window.Hours() // events per hour
+		i := incident{rule: a.Key + " " + a.Window + " usual", length: window * 5 / 6, value: "^last " + a.Window, threshold: "^last week"}
+		// A rate rises from 10% to 35%.
+		good := func(series string) growth { return growth{series, 0.9 * n, 0.65 * n} }
+		bad := func(series string) growth { return growth{series, 0.1 * n, 0.35 * n} }
+		switch a.Key {
+		case "BotHandoverRateHigh":
+			i.series = []growth{steady(startedChats, n), bad(handoverChats)}
+		case "BotFallbackRateHigh":
+			i.series = []growth{steady(messagesOfBot, n), bad(fallbackReplies)}
+		case "BotChatsAbandoned":
+			i.series = []growth{good(containedChats), bad(abandonedChats)}
+		case "BotNegativeFeedbackHigh":
+			for _, name := range []string{"bot_feedback_total", "bot_feedback_ratings"} {
+				i.series = append(i.series, good(name+`{rating="positive"}`), bad(name+`{rating="negative"}`))
+			}
+		case "BotCSATDropped":
+			i.series, i.below = []growth{steady(csatRatings, n), {csatPoints, 4.2 * n, 2.8 * n}}, true
+		case "BotModelErrorsHigh": // all calls fail, but they are too few for the fixed threshold
+			i = incident{rule: i.rule, length: i.length, series: []growth{{goodLLMCalls, few, 0}, {badLLMCalls, 0, few}}}
+		case "BotToolErrorsHigh":
+			i = incident{rule: i.rule, length: i.length, series: []growth{{goodToolCalls, few, 0}, {badToolCalls, 0, few}}}
+		case "BotSegmentUnhealthy":
+			i = segmentIncident(a.Window+" usual", i.length, 3*n)
+			i.derived = true // the rule reports the number of affected chats, and the chart shows their share
+		default:
+			continue // TestEveryKPIAlertHasAnIncident reports the rule
+		}
+		list = append(list, i)
+	}
+	return list
+}
+
 // segmentIncident raises the abandonment rate of one of two segments from 7% to 30%.
 func segmentIncident(window string, length time.Duration, chats float64) incident {
 	series := func(segment, outcome string) string {
@@ -80,10 +133,9 @@ func segmentIncident(window string, length time.Duration, chats float64) inciden
 
 // incidents has one entry for each rule of the KPI alerts. Most began only just long enough ago for
 // the rule to fire, so a chart that omits the latest minutes does not show them.
-var incidents = []incident{
+var incidents = append(unusualIncidents(), []incident{
 	{rule: "BotHandoverRateHigh 1h", length: 40 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
 	{rule: "BotHandoverRateHigh 1d", length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
-	{rule: "BotHandoverRateAboveLastWeek last week", length: 4 * time.Hour, series: []growth{steady(startedChats, 60), {handoverChats, 3, 15}}},
 	{rule: "BotHandoverFell", length: 95 * time.Minute, below: true, series: []growth{steady(startedChats, 200), {handoverChats, 24, 0}}},
 	{rule: "BotHandoverWaitLong", length: 35 * time.Minute, series: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0")},
 	{rule: "BotHandoverWaitingNow now", length: 35 * time.Minute, series: []growth{
@@ -99,25 +151,18 @@ var incidents = []incident{
 	silence("1d", 25*time.Hour, 0.5),
 	{rule: "BotAnswersSlow", length: 20 * time.Minute, series: slowdown("bot_response_seconds", `sender="bot",`, 300, "2.5", "30.0")},
 	{rule: "BotFallbackRateHigh 1h", length: 30 * time.Minute, series: []growth{
-		steady(`bot_messages_total{sender="bot"}`, 300), {"bot_fallbacks_total", 15, 200},
+		steady(messagesOfBot, 300), {fallbackReplies, 15, 200},
 	}},
 	{rule: "BotChatsAbandoned 6h", length: 3 * time.Hour, series: []growth{
-		{`bot_chats_outcome_total{outcome="contained"}`, 36, 12}, {`bot_chats_outcome_total{outcome="abandoned"}`, 4, 28},
+		{containedChats, 36, 12}, {abandonedChats, 4, 28},
 	}},
-
-	segmentIncident("1h", 80*time.Minute, 400),
-	segmentIncident("12h", 11*time.Hour, 30),
-	segmentIncident("3d", 3*oneDay, 4),
 
 	{rule: "BotNegativeFeedbackHigh 1d", length: 14 * time.Hour, series: []growth{
 		{`bot_feedback_ratings{rating="positive"}`, 8, 3}, {`bot_feedback_ratings{rating="negative"}`, 2, 7},
 	}},
-	{rule: "BotCSATLow", length: 4 * oneDay, below: true, series: []growth{steady(`bot_csat_votes{score="4"}`, 2), {"bot_csat_points", 8, 6}}},
-	{rule: "BotCSATDropped", length: 5 * oneDay, below: true, derived: true, series: []growth{
-		steady(`bot_csat_votes{score="4"}`, 2), {"bot_csat_points", 9, 7.6},
-	}},
+	{rule: "BotCSATLow", length: 4 * oneDay, below: true, series: []growth{steady(csatRatings, 2), {csatPoints, 8, 6}}},
 	{rule: "BotCSATResponseCollapsed", length: 17 * time.Hour, below: true, series: []growth{
-		steady("bot_csat_offered_total", 20), {"bot_csat_score_count", 8, 1},
+		steady("bot_csat_offered_total", 20), {csatRatings, 8, 1},
 	}},
 
 	trafficStop("8m", 11*time.Minute, 900),
@@ -129,7 +174,7 @@ var incidents = []incident{
 	{rule: "BotModelErrorsHigh 6h", length: 2 * time.Hour, series: []growth{{goodLLMCalls, 15, 9}, {badLLMCalls, 0.1, 6}}},
 	{rule: "BotModelCostHigh", length: 5 * time.Hour, series: []growth{steady(goodLLMCalls, 60), {llmCost, 1, 10}}},
 	{rule: "BotToolErrorsHigh 1h", length: 30 * time.Minute, series: []growth{
-		{`bot_tool_calls_total{tool="search"}`, 100, 20}, {`bot_tool_calls_total{tool="search",error="timeout"}`, 1, 81},
+		{goodToolCalls, 100, 20}, {badToolCalls, 1, 81},
 	}},
 	{rule: "BotBudgetRunningOut", budget: 500, derived: true, value: "^forecast", threshold: "^budget", series: []growth{
 		steady(llmCost, 1), steady(llmMonthCost, 1),
@@ -147,11 +192,27 @@ var incidents = []incident{
 	{rule: "BotBlocksAboveLastWeek last week", length: 30 * time.Minute, series: []growth{
 		steady(`bot_guardrail_checks_total{result="passed"}`, 200), {`bot_guardrail_checks_total{result="blocked"}`, 4, 120},
 	}},
+	{rule: "BotEvaluationScoreDropped", length: 16 * time.Hour, threshold: "previous 7d$", series: []growth{
+		steady(`bot_evaluation_score_count{evaluator="hallucination"}`, 10), {`bot_evaluation_score_sum{evaluator="hallucination"}`, 1, 4},
+	}},
+	{rule: "BotEventsLate", length: 40 * time.Minute, series: slowdown("bot_event_delay_seconds", "", 300, "60.0", "3600.0")},
+}...)
+
+// tunedIncidents has one entry for each rule that an alert has only if a user has changed its thresholds.
+var tunedIncidents = []incident{
+	{rule: "BotHandoverRateAboveLastWeek last week", length: 4 * time.Hour, series: []growth{steady(startedChats, 60), {handoverChats, 3, 15}}},
+	segmentIncident("1h", 80*time.Minute, 400),
+	segmentIncident("12h", 11*time.Hour, 30),
+	segmentIncident("3d", 3*oneDay, 4),
+	{rule: "BotCSATDropped", length: 5 * oneDay, below: true, derived: true, series: []growth{steady(csatRatings, 2), {csatPoints, 9, 7.6}}},
 	{rule: "BotEvaluationScoreDropped", length: 10 * time.Hour, below: true, series: []growth{
 		steady(`bot_evaluation_score_count{evaluator="tone"}`, 10), {`bot_evaluation_score_sum{evaluator="tone"}`, 8, 5},
 	}},
-	{rule: "BotEventsLate", length: 40 * time.Minute, series: slowdown("bot_event_delay_seconds", "", 300, "60.0", "3600.0")},
 }
+
+// incidentsEnd is the present for all incidents. Budget forecasts depend on the day of the month. The
+// time is late in a step of every chart.
+var incidentsEnd = time.Date(2026, 3, 18, 17, 58, 0, 0, time.UTC)
 
 // incidentChannel is the channel that has the problem. Its name must be escaped in links.
 const incidentChannel = "web & app"
@@ -159,10 +220,10 @@ const incidentChannel = "web & app"
 // bot returns the name of the bot that has the incident.
 func (i incident) bot() string { return strings.ReplaceAll(strings.ToLower(i.rule), " ", "-") }
 
-// writeIncidents writes 15 days of history for all incidents as Prometheus blocks, and returns their
+// writeIncidents writes 15 days of history for the incidents as Prometheus blocks, and returns their
 // directory. A bot without a budget also has a healthy channel with far more traffic, which hides the
 // problem in a chart of the whole bot.
-func writeIncidents(t *testing.T, end time.Time) string {
+func writeIncidents(t *testing.T, all []incident, end time.Time) string {
 	t.Helper()
 	const length = 15 * oneDay
 	file, data := filepath.Join(t.TempDir(), "history.txt"), t.TempDir()
@@ -179,7 +240,7 @@ func writeIncidents(t *testing.T, end time.Time) string {
 		}
 	}
 	write("bot_exporter_ready", "", func(time.Duration) float64 { return 1 })
-	for _, i := range incidents {
+	for _, i := range all {
 		list := i.series
 		if !strings.Contains(fmt.Sprint(list), startedChats) { // the exporter exposes this counter for every bot
 			list = append([]growth{steady(startedChats, 1)}, list...)

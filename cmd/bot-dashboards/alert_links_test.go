@@ -35,14 +35,18 @@ import (
 // 1366x768 pixels. About 620 pixels remain for the dashboard, and a line takes 38.
 const firstScreen = 16
 
-// kpiRules returns the alerting rules that fire for a bot, keyed like incident.rule.
+// kpiRules returns the alerting rules that fire for a bot, keyed like incident.rule. It omits the
+// incident rules, which fire together with the others.
 func kpiRules(t *testing.T, cfg rules.Config) map[string]*rules.Alert {
 	t.Helper()
 	_, alerts, err := rules.Rules(cfg)
 	require.NoError(t, err)
 	found := map[string]*rules.Alert{}
 	for _, a := range alerts {
-		name := strings.TrimSpace(a.Key + " " + a.Window)
+		if a.Incident {
+			continue
+		}
+		name := strings.TrimSpace(a.Key + " " + a.Window + " " + a.Labels["baseline"])
 		// Each budget has its own copy of the rules. Keep the copy for the bot of the rule's incident.
 		budget := a.Labels["budget"]
 		if slices.Contains(a.Expr.Labels(), metric.Bot.Name) && (found[name] == nil || strings.HasPrefix(budget, incident{rule: name}.bot()+" ")) {
@@ -63,67 +67,129 @@ func incidentConfig() dashboards.Config {
 	return cfg
 }
 
+// tunedConfig returns the configuration of a user who has changed the thresholds of some alerts, which
+// therefore do not compare with usual values.
+func tunedConfig(t *testing.T) dashboards.Config {
+	t.Helper()
+	cfg, _, err := dashboards.Load(strings.NewReader(`
+rules:
+  alerts:
+    BotHandoverRateHigh: {above: 0.35}
+    BotCSATDropped: {min_count: 150}
+    BotSegmentUnhealthy: {margin: 0.14}
+    BotEvaluationScoreDropped: {min_count: 40}
+`))
+	require.NoError(t, err)
+	return cfg
+}
+
 func TestEveryKPIAlertHasAnIncident(t *testing.T) {
-	var want, got []string
-	for name := range kpiRules(t, incidentConfig().Rules) {
-		want = append(want, name)
+	ruleNames := func(list []incident) (names []string) {
+		for _, i := range list {
+			names = append(names, i.rule)
+		}
+		return names
 	}
-	for _, i := range incidents {
-		got = append(got, i.rule)
-	}
-	require.ElementsMatch(t, want, got, "every rule of a KPI alert needs one entry in incidents")
+	defaults := slices.Collect(maps.Keys(kpiRules(t, incidentConfig().Rules)))
+	require.ElementsMatch(t, defaults, ruleNames(incidents), "every rule of a KPI alert needs one entry in incidents")
+	tuned := slices.Collect(maps.Keys(kpiRules(t, tunedConfig(t).Rules)))
+	require.Subset(t, ruleNames(slices.Concat(incidents, tunedIncidents)), tuned, "a rule that only tuned alerts have needs an entry in tunedIncidents")
 }
 
 // The test causes every KPI alert in Prometheus, and follows the links from its notification and
 // from the overview. The first screen of the dashboard must have a chart whose last point has crossed
 // the threshold. The link from the alert history must open a time range that includes the alert.
 func TestAlertLinksOpenAChartOfTheProblem(t *testing.T) {
-	program, cfg := proctest.Tool(t, "PROMETHEUS"), incidentConfig()
-	// Budget forecasts depend on the day of the month. The time is late in a step of every chart.
-	end := time.Date(2026, 3, 18, 17, 58, 0, 0, time.UTC)
-	dir, data := t.TempDir(), writeIncidents(t, end)
-	behind := time.Since(end).Truncate(time.Second)
-	writeImmediateRules(t, dir, cfg.Rules, behind)
+	// The packaged dashboards must work with a user's budgets.
+	b, active := followAlertLinks(t, incidents, incidentConfig().Rules, dashboards.Defaults())
+
+	t.Run("history", func(t *testing.T) {
+		later := browser{b.api, b.boards, incidentsEnd.Add(5 * oneDay)}
+		for _, name := range []model.LabelValue{"BotSilent", "BotFallbackRateHigh"} {
+			alert := active[slices.IndexFunc(active, func(a v1.Alert) bool { return a.Labels["alertname"] == name })]
+			link, err := url.Parse(later.alertLink(t, "Alert history (last 7 days)", alert))
+			require.NoError(t, err)
+			assert.Equal(t, "/d/bot-chats", link.Path)
+			assert.WithinRange(t, unixMillis(t, link.Query().Get("from")), incidentsEnd.Add(-4*time.Hour), incidentsEnd.Add(-time.Hour))
+			assert.WithinRange(t, unixMillis(t, link.Query().Get("to")), incidentsEnd, incidentsEnd.Add(2*time.Hour))
+		}
+	})
+}
+
+func TestLinksOfTunedAlertsOpenAChartOfTheProblem(t *testing.T) {
+	cfg := tunedConfig(t)
+	followAlertLinks(t, tunedIncidents, cfg.Rules, cfg)
+}
+
+// followAlertLinks causes the incidents, and checks the links of their alerts in a subtest for each.
+// It returns a browser for the same Prometheus, and the active alerts.
+func followAlertLinks(t *testing.T, list []incident, cfg rules.Config, boardConfig dashboards.Config) (browser, []v1.Alert) {
+	t.Helper()
+	program := proctest.Tool(t, "PROMETHEUS")
+	dir, data := t.TempDir(), writeIncidents(t, list, incidentsEnd)
+	behind := time.Since(incidentsEnd).Truncate(time.Second)
+	writeImmediateRules(t, dir, cfg, behind)
 	server := startPrometheus(t, program, dir, data, "rule_files: ['"+filepath.Join(dir, "bot-*.yml")+"']")
 	api := server.api(t)
 	server.Until("every rule was evaluated", func() bool { return allRulesEvaluated(t, api) })
-	active, err := api.Alerts(t.Context())
-	require.NoError(t, err)
-	server.Until("Prometheus wrote the series of every alert", func() bool { // it starts to do so after two evaluations
-		return len(server.query(t, "query", "ALERTS_FOR_STATE", "time", time.Now().Add(-behind))) >= len(active.Alerts)
+	var active []v1.Alert
+	// Prometheus starts to write the series after two evaluations, and only then can incident rules fire.
+	server.Until("Prometheus wrote the series of every alert", func() bool {
+		written := len(server.query(t, "query", "ALERTS_FOR_STATE", "time", time.Now().Add(-behind)))
+		result, err := api.Alerts(t.Context())
+		require.NoError(t, err)
+		active = result.Alerts
+		return written >= len(active)
 	})
-	boards, err := dashboards.All(dashboards.Defaults()) // the packaged dashboards must work with a user's budgets
+	boards, err := dashboards.All(boardConfig)
 	require.NoError(t, err)
-	b, byName := browser{api, boards, time.Now().Add(time.Second - behind).Truncate(time.Second)}, kpiRules(t, cfg.Rules)
+	b, byName := browser{api, boards, time.Now().Add(time.Second - behind).Truncate(time.Second)}, kpiRules(t, cfg)
 
-	for _, i := range incidents {
+	for _, i := range list {
 		t.Run(i.rule, func(t *testing.T) {
 			rule := byName[i.rule]
-			at := slices.IndexFunc(active.Alerts, func(a v1.Alert) bool {
-				return string(a.Labels["alertname"]) == rule.Name && string(a.Labels["window"]) == rule.Window && string(a.Labels["bot"]) == i.bot()
-			})
-			require.GreaterOrEqual(t, at, 0, "the incident does not cause the alert")
-			alert := active.Alerts[at]
-			requireHeldForPendingPeriod(t, api, rule, i.bot(), end)
+			alert, ok := findAlert(active, rule, i.bot())
+			require.True(t, ok, "the incident does not cause the alert")
+			requireHeldForPendingPeriod(t, api, rule, i.bot(), incidentsEnd)
 
 			t.Run("notification", func(t *testing.T) {
 				b.requireProblemVisible(t, string(alert.Annotations["dashboard_url"]), i, rule, alert)
 			})
+			if combined := incidentRule(cfg, rule.Name); combined != nil {
+				t.Run("notification of the incident rule", func(t *testing.T) {
+					sent, ok := findAlert(active, combined, i.bot())
+					require.True(t, ok, "the incident rule does not fire")
+					b.requireProblemVisible(t, string(sent.Annotations["dashboard_url"]), i, rule, alert)
+				})
+			}
 			t.Run("overview", func(t *testing.T) {
 				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), i, rule, alert)
 			})
 		})
 	}
+	return b, active
+}
 
-	t.Run("history", func(t *testing.T) {
-		later := browser{api, boards, end.Add(5 * oneDay)}
-		alert := active.Alerts[slices.IndexFunc(active.Alerts, func(a v1.Alert) bool { return a.Labels["alertname"] == "BotSilent" })]
-		link, err := url.Parse(later.alertLink(t, "Alert history (last 7 days)", alert))
-		require.NoError(t, err)
-		assert.Equal(t, "/d/bot-chats", link.Path)
-		assert.WithinRange(t, unixMillis(t, link.Query().Get("from")), end.Add(-4*time.Hour), end.Add(-time.Hour))
-		assert.WithinRange(t, unixMillis(t, link.Query().Get("to")), end, end.Add(2*time.Hour))
-	})
+// findAlert returns the alert of a rule for a bot.
+func findAlert(active []v1.Alert, rule *rules.Alert, bot string) (v1.Alert, bool) {
+	for _, a := range active {
+		sameLabel := func(name string) bool { return string(a.Labels[model.LabelName(name)]) == rule.Labels[name] }
+		sameRule := string(a.Labels["alertname"]) == rule.Name && sameLabel("window") && sameLabel("baseline")
+		if sameRule && string(a.Labels["bot"]) == bot {
+			return a, true
+		}
+	}
+	return v1.Alert{}, false
+}
+
+// incidentRule returns the incident rule of an alert, or nil if it has none.
+func incidentRule(cfg rules.Config, name string) *rules.Alert {
+	for _, a := range rules.AlertRules(cfg) {
+		if a.Incident && a.Name == name {
+			return a
+		}
+	}
+	return nil
 }
 
 // writeImmediateRules writes the shipped alerting rules, changed only in their timing. They fire at
@@ -219,14 +285,17 @@ func (b browser) alertLink(t *testing.T, title string, alert v1.Alert) string {
 	for _, q := range p.Queries() {
 		result, _, _, err := b.api.Query(t.Context(), dashboards.View{Range: oneDay, Step: time.Hour, End: b.now}.Fill(q.Expr), b.now)
 		require.NoError(t, err)
+		rows := 0
 		for _, s := range result.(model.Vector) {
 			if s.Metric["alertname"] == alert.Labels["alertname"] && s.Metric["bot"] == alert.Labels["bot"] {
+				rows++
 				row[organize.RenameByName["Value #"+*q.RefId]] = float64(s.Value)
 				for name, value := range s.Metric {
 					row[organize.RenameByName[string(name)]] = string(value)
 				}
 			}
 		}
+		require.LessOrEqual(t, rows, 1, "%s must have one row for an incident, however many rules fire", title)
 	}
 	require.NotEmpty(t, row, "%s does not list the alert", title)
 	link := styleOf(p, "", "Alert").links[0]

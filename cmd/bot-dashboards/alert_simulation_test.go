@@ -1,9 +1,9 @@
 package main
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
-	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -84,7 +84,7 @@ func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name stri
 }
 
 // notification is the message that Alertmanager sends when an alert starts firing and is not
-// inhibited.
+// inhibited. For an alert with an incident rule, it names the rule that started the incident.
 type notification struct {
 	alert   *rules.Alert
 	subject string
@@ -95,37 +95,78 @@ func (m notification) String() string {
 	return fmt.Sprintf("%s %s %s of %s on %s", m.alert.Severity, m.alert.Name, m.alert.Suffix, m.subject, m.at.Format(timeLayout))
 }
 
+// ruleFiring is a period in which a rule fires, including its keep_firing_for time.
+type ruleFiring struct {
+	rule *rules.Alert
+	firingPeriod
+}
+
 // notifications returns the notifications that Alertmanager would send in the checker's time range.
-// Rules that share an alert name must be passed in order of increasing window length. While one of
-// them fires, it inhibits those with longer windows.
 func (c *checker) notifications(t *testing.T, alerts []*rules.Alert) []notification {
 	t.Helper()
-	var sent []notification
-	// When each alert was firing, including its keep_firing_for time. The key is the alert name
-	// followed by its label values.
-	firing := map[string][]firingPeriod{}
+	type alertID struct{ name, subject string }
+	firings, incidentRules := map[alertID][]ruleFiring{}, map[string]*rules.Alert{}
 	for _, a := range alerts {
+		if a.Incident {
+			incidentRules[a.Name] = a
+			continue
+		}
 		found, err := c.firings(t.Context(), a)
 		require.NoError(t, err)
-		for _, subject := range slices.Sorted(maps.Keys(found)) {
-			key := a.Name + " " + subject
-			earlier := firing[key]
-			for _, s := range found[subject].fired {
-				s.until = s.until.Add(time.Duration(a.KeepFiring))
-				at := s.from
-				for _, e := range earlier {
-					if !at.Before(e.from) && !at.After(e.until) {
-						at = e.until.Add(time.Minute)
-					}
-				}
-				if !at.After(s.until) {
-					sent = append(sent, notification{a, subject, at})
-				}
-				firing[key] = append(firing[key], s)
+		for subject, timeline := range found {
+			id := alertID{a.Name, subject}
+			for _, p := range timeline.fired {
+				p.until = p.until.Add(time.Duration(a.KeepFiring))
+				firings[id] = append(firings[id], ruleFiring{a, p})
 			}
 		}
 	}
-	slices.SortFunc(sent, func(a, b notification) int { return a.at.Compare(b.at) })
+	var sent []notification
+	for id, list := range firings {
+		if rule := incidentRules[id.name]; rule != nil {
+			sent = append(sent, notifyOncePerIncident(id.subject, list, time.Duration(rule.KeepFiring))...)
+		} else {
+			sent = append(sent, notifyOfShortestWindow(id.subject, list)...)
+		}
+	}
+	slices.SortFunc(sent, func(a, b notification) int {
+		return cmp.Or(a.at.Compare(b.at), cmp.Compare(a.String(), b.String()))
+	})
+	return sent
+}
+
+// notifyOncePerIncident returns the notifications of an alert that has an incident rule. That rule
+// inhibits the others, and fires until all of them have been resolved for its keep_firing_for time.
+func notifyOncePerIncident(subject string, firings []ruleFiring, keepFiring time.Duration) []notification {
+	slices.SortStableFunc(firings, func(a, b ruleFiring) int { return a.from.Compare(b.from) })
+	var sent []notification
+	var resolved time.Time
+	for _, f := range firings {
+		if f.from.After(resolved) {
+			sent = append(sent, notification{f.rule, subject, f.from})
+		}
+		if end := f.until.Add(keepFiring); end.After(resolved) {
+			resolved = end
+		}
+	}
+	return sent
+}
+
+// notifyOfShortestWindow returns the notifications of an alert without an incident rule. The firings
+// must be in order of increasing window length, because a rule inhibits those with longer windows.
+func notifyOfShortestWindow(subject string, firings []ruleFiring) []notification {
+	var sent []notification
+	for i, f := range firings {
+		at := f.from
+		for _, earlier := range firings[:i] {
+			if !at.Before(earlier.from) && !at.After(earlier.until) {
+				at = earlier.until.Add(time.Minute)
+			}
+		}
+		if !at.After(f.until) {
+			sent = append(sent, notification{f.rule, subject, at})
+		}
+	}
 	return sent
 }
 
@@ -171,6 +212,22 @@ func (o outage) from() time.Time {
 	return simulationStart.Add(time.Duration(o.day)*oneDay + 13*time.Hour)
 }
 
+// explains reports whether a notification concerns the outage's bot, and was sent during the outage or
+// within 30 minutes after it. A chat gets its outcome one idle timeout after its last message, so for
+// the alerts on outcomes, the outage ends that much later.
+func (o outage) explains(m notification) bool {
+	if !strings.HasPrefix(m.subject, o.bot) || m.at.Before(o.from()) {
+		return false
+	}
+	end := o.from().Add(o.length)
+	if m.alert.Name == "BotChatsAbandoned" || m.alert.Name == "BotSegmentUnhealthy" {
+		channel := strings.Fields(m.subject)[2] // after the job and the bot
+		sessions := collectors.Defaults().Session
+		end = end.Add(cmp.Or(sessions.IdleTimeouts[channel], sessions.IdleTimeout))
+	}
+	return m.at.Before(end.Add(30 * time.Minute))
+}
+
 var outages = []outage{
 	{bot: "small", day: 14, length: 2 * time.Hour, incident: "silent-bot", alert: "critical BotSilent 45m", within: 50 * time.Minute},
 	{bot: "small", day: 15, length: 5 * time.Hour, incident: "no-traffic", alert: "warning BotTrafficStopped 3h", within: 190 * time.Minute},
@@ -179,7 +236,7 @@ var outages = []outage{
 	{bot: "busy", day: 16, length: time.Hour, incident: "slow-answers", alert: "warning BotAnswersSlow", within: 20 * time.Minute},
 	{bot: "busy", day: 17, length: 4 * time.Hour, incident: "no-handover", alert: "warning BotHandoverFell", within: 2 * time.Hour},
 	{bot: "busy", day: 18, length: 2 * time.Hour, incident: "wrong-votes", alert: "warning BotEventsRejectedHigh 30m", within: time.Hour},
-	{bot: "busy", day: 21, length: time.Hour, alert: "warning BotModelErrorsHigh 15m", within: 15 * time.Minute, behavior: func(b *simulate.Behavior) { b.ModelErrorShare = 0.9 }},
+	{bot: "busy", day: 21, length: time.Hour, alert: "warning BotModelErrorsHigh 30m usual", within: 15 * time.Minute, behavior: func(b *simulate.Behavior) { b.ModelErrorShare = 0.9 }},
 	{bot: "tiny", day: 14, length: 2 * oneDay, incident: "silent-bot", alert: "warning BotSilent 1d", within: 26 * time.Hour},
 	{bot: "tiny", day: 18, length: 5 * oneDay, incident: "no-traffic", alert: "warning BotTrafficStopped 3d", within: 4 * oneDay},
 }
@@ -218,9 +275,7 @@ func TestOutagesAreNoticed(t *testing.T) {
 	sent := c.notifications(t, alerts)
 	for _, m := range sent {
 		t.Log(m)
-		if !slices.ContainsFunc(outages, func(o outage) bool {
-			return strings.HasPrefix(m.subject, o.bot) && !m.at.Before(o.from()) && m.at.Before(o.from().Add(o.length+30*time.Minute))
-		}) {
+		if !slices.ContainsFunc(outages, func(o outage) bool { return o.explains(m) }) {
 			t.Errorf("notification outside any outage: %s", m)
 		}
 	}

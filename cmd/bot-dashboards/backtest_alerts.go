@@ -27,6 +27,8 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 	if err != nil {
 		return err
 	}
+	// An incident rule reads the alerts that did fire, so it says nothing about the given thresholds.
+	alerts = slices.DeleteFunc(alerts, func(a *rules.Alert) bool { return a.Incident })
 	if err := c.checkScraped(ctx, cfg.Selector); err != nil {
 		return err
 	}
@@ -119,7 +121,7 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 	if err != nil {
 		return nil, err
 	}
-	step, err := backtestStep(expr, time.Duration(a.For))
+	step, pendingFor, err := backtestStep(a, expr)
 	if err != nil {
 		return nil, err
 	}
@@ -138,7 +140,7 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 		for _, s := range series {
 			key := alertSubject(s.Metric)
 			if found[key] == nil {
-				found[key] = &alertTimeline{step: step, pendingFor: time.Duration(a.For), keepFiringFor: time.Duration(a.KeepFiring), now: c.now}
+				found[key] = &alertTimeline{step: step, pendingFor: pendingFor, keepFiringFor: time.Duration(a.KeepFiring), now: c.now}
 			}
 			for _, v := range s.Values {
 				found[key].observe(v.Timestamp.Time())
@@ -149,19 +151,34 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 	return found, nil
 }
 
-// backtestStep chooses the query step for backtesting an alert. Long steps are cheaper, but could
-// miss a firing. The step is therefore the shortest of three durations: ten minutes, the alert's
-// pending period ("for"), and a tenth of the alert's shortest window. It is never less than a
-// minute.
-func backtestStep(expr string, wait time.Duration) (time.Duration, error) {
-	const longest = 10 * time.Minute
+// backtestStep chooses the query step for backtesting a rule with the given query, and the pending
+// period ("for") to apply at that step. Long steps are cheaper, but could miss a firing. The step is
+// therefore the shortest of three durations: ten minutes, the rule's pending period, and a tenth of
+// its shortest window. It is never less than a minute.
+//
+// A rule on usual values waits only one minute by default, but its value changes little in a sixtieth
+// of its window. That is its step if it is longer, and the rule then fires at the first true step.
+func backtestStep(a *rules.Alert, expr string) (step, pendingFor time.Duration, err error) {
+	const longest, stepsPerWindow = 10 * time.Minute, 60
+	pendingFor = time.Duration(a.For)
+	if a.Labels["baseline"] == "usual" && pendingFor == time.Minute {
+		window, err := model.ParseDuration(a.Window)
+		if err != nil {
+			return 0, 0, err
+		}
+		step = (time.Duration(window) / stepsPerWindow).Truncate(time.Minute)
+		if step > pendingFor {
+			return step, 0, nil
+		}
+	}
+
 	parsed, err := dashboards.Parse(expr)
 	if err != nil {
-		return 0, err
+		return 0, 0, err
 	}
-	step := longest
-	if wait > 0 {
-		step = min(step, wait)
+	step = longest
+	if pendingFor > 0 {
+		step = min(step, pendingFor)
 	}
 	parser.Inspect(parsed, func(n parser.Node, _ []parser.Node) error {
 		if m, ok := n.(*parser.MatrixSelector); ok {
@@ -169,7 +186,7 @@ func backtestStep(expr string, wait time.Duration) (time.Duration, error) {
 		}
 		return nil
 	})
-	return max(step.Truncate(time.Minute), scrapeInterval), nil
+	return max(step.Truncate(time.Minute), scrapeInterval), pendingFor, nil
 }
 
 // alertSubject formats the labels of an alert. The values of job, bot and channel come first,

@@ -6,12 +6,14 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -59,15 +61,50 @@ func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 	require.Equal(t, "7\t45m\t"+strings.Join(five[:5], ", ")+", 2 more (still firing)", r.String())
 	r.fired = r.fired[6:]
 	require.Equal(t, "1\t3m\t"+r.fired[0].from.Local().Format(timeLayout)+" for 3m (still firing)", r.String())
-	// With a pending period of 3 minutes, the query step must be at most 3 minutes, or the backtest
-	// could miss a firing.
-	for expr, want := range map[string]time.Duration{"up": 3 * time.Minute, "rate(up[20m])": 2 * time.Minute} {
-		t.Run(expr, func(t *testing.T) {
-			step, err := backtestStep(expr, 3*time.Minute)
+}
+
+func TestBacktestStepDependsOnTheWindowAndThePendingPeriod(t *testing.T) {
+	const m = time.Minute
+	for name, c := range map[string]struct {
+		window, baseline      string
+		wait, step, remaining time.Duration
+	}{
+		"the pending period limits the step":        {"1d", "", 3 * m, 3 * m, 3 * m},
+		"a short window limits the step":            {"20m", "", 3 * m, 2 * m, 3 * m},
+		"a fixed threshold with a short wait":       {"1d", "", m, m, m},
+		"usual values in half an hour":              {"30m", "usual", m, m, m},
+		"usual values in three hours":               {"3h", "usual", m, 3 * m, 0},
+		"usual values in two days":                  {"2d", "usual", m, 48 * m, 0},
+		"usual values with a user's pending period": {"2d", "usual", 5 * m, 5 * m, 5 * m},
+	} {
+		t.Run(name, func(t *testing.T) {
+			rule := &rules.Alert{Window: c.window, Labels: map[string]string{"baseline": c.baseline}}
+			rule.For = rules.Duration(c.wait)
+			step, pendingFor, err := backtestStep(rule, "rate(up["+c.window+"])")
 			require.NoError(t, err)
-			require.Equal(t, want, step, expr)
+			require.Equal(t, c.step, step, "step")
+			require.Equal(t, c.remaining, pendingFor, "pending period")
 		})
 	}
+}
+
+// The handover rate rose three hours ago. The backtest must report the rule on usual values, and
+// must not evaluate the incident rule, which reads the alerts that did fire.
+func TestBacktestFindsARateThatIsWorseThanUsual(t *testing.T) {
+	program := proctest.Tool(t, "PROMETHEUS")
+	rise := incident{rule: "shop", length: 3 * time.Hour, series: []growth{
+		steady(`bot_events_total{kind="message.user"}`, 400), steady(startedChats, 100), {handoverChats, 10, 28},
+	}}
+	end := time.Now().Truncate(time.Minute)
+	c := &checker{startPrometheus(t, program, t.TempDir(), writeIncidents(t, []incident{rise}, end)).api(t), end, 6 * time.Hour}
+	var out strings.Builder
+	require.NoError(t, c.backtest(t.Context(), rules.Defaults(), &out))
+	require.Regexp(t, `(?m)^BotHandoverRateHigh 3h usual +bots shop web & app +1 .*\(still firing\)$`, out.String())
+	require.NotContains(t, out.String(), "voice")
+
+	all := rules.AlertRules(rules.Defaults())
+	evaluated := slices.DeleteFunc(all, func(a *rules.Alert) bool { return a.Incident })
+	require.Contains(t, out.String(), fmt.Sprintf(" of %d rules would not have fired", len(evaluated)))
 }
 
 // A bot answers no messages between two hours and one hour ago. The backtest must find this without

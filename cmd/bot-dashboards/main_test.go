@@ -67,7 +67,9 @@ func (m commandResult) queriesWithoutSelector(t *testing.T) (list []string) {
 		expr, err := dashboards.Parse(text)
 		require.NoError(t, err)
 		parser.Inspect(expr, func(n parser.Node, _ []parser.Node) error {
-			if s, ok := n.(*parser.VectorSelector); ok && !strings.Contains(s.Name, ":") && !strings.Contains(s.String(), `namespace="bots"`) {
+			s, ok := n.(*parser.VectorSelector)
+			scraped := ok && !strings.Contains(s.Name, ":") && s.Name != "ALERTS" // rules write these series, without the selector's labels
+			if scraped && !strings.Contains(s.String(), `namespace="bots"`) {
 				list = append(list, text)
 			}
 			return nil

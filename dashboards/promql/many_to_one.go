@@ -16,6 +16,9 @@ func (e Expr) AddToEach(o Expr) Expr {
 // series of e that differ from it only in l.
 func (e Expr) AddIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("+", l, o, precAdd) }
 
+// MulIgnoring returns e * o, and matches series like [Expr.AddIgnoring].
+func (e Expr) MulIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("*", l, o, precMul) }
+
 // DivIgnoring returns e / o, and matches series like [Expr.AddIgnoring].
 func (e Expr) DivIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("/", l, o, precMul) }
 

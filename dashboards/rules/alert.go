@@ -26,6 +26,7 @@ type Alert struct {
 	KeepFiring Duration
 	OnError    bool // also fire if Grafana cannot query Prometheus
 	Slow       bool // the query is expensive, so Prometheus evaluates the rules of its module less often
+	Incident   bool // the rule combines the alert's other rules by reading ALERTS, which only Prometheus writes
 	Labels     map[string]string
 
 	Expr   promql.Expr // the alert fires for each series in the result
@@ -41,7 +42,8 @@ type Alert struct {
 	// whole sentences, and Threshold completes the sentence "The alert fires if".
 	Meaning, Threshold string
 
-	expr string
+	expr    string
+	pending *Duration // replaces the setting "for"
 }
 
 // Grouping labels for alerts and recording rules. KPIs are grouped by job, bot and channel, and
@@ -84,6 +86,9 @@ func (sel selection) addAlert(a Alert) {
 	if a.Key, a.Name, a.Common = sel.spec.key, cmp.Or(sel.spec.name, sel.spec.key), a.Settings.common(); a.Disabled {
 		return
 	}
+	if a.pending != nil {
+		a.For = *a.pending
+	}
 	a.Suffix = strings.Join(strings.Fields(a.Window+a.Suffix+" "+sel.override), " ")
 	a.Module = cmp.Or(a.Module, moduleOf(a.Expr))
 	// Dashboards use the module label to select their alerts, and to link from an alert to its
@@ -95,7 +100,7 @@ func (sel selection) addAlert(a Alert) {
 	maps.DeleteFunc(a.Labels, func(_, value string) bool { return value == "" })
 	by := perJob
 	if slices.Contains(a.Expr.Labels(), metric.Bot.Name) {
-		a.KeepFiring, by = sel.cfg.KeepFiring, perBot
+		a.KeepFiring, by = max(a.KeepFiring, sel.cfg.KeepFiring), perBot
 	}
 	if a.Dashboard == nil {
 		a.Dashboard = by
@@ -103,7 +108,7 @@ func (sel selection) addAlert(a Alert) {
 	a.Expr, a.Signal.rule = sel.withoutOverridden(a.Expr), sel
 	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
 		// Round percentages to two digits, because small samples do not support more.
-		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "| humanizePercentage", `| printf "%.2g" | humanizePercentage`)
+		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "$value | humanizePercentage", "$value | "+percentFormat)
 	}
 	var err error
 	if a.expr, err = a.Expr.PromQL(); err != nil {

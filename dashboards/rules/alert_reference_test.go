@@ -41,7 +41,9 @@ type seriesRow struct{ Name, Windows, Subject string }
 func alertReference(t *testing.T) string {
 	t.Helper()
 	cfg := Defaults().withExampleBudget()
-	records, alerts, err := Rules(cfg)
+	records, _, err := Rules(cfg)
+	require.NoError(t, err)
+	alerts, err := documentedRules(cfg)
 	require.NoError(t, err)
 	series, initial := seriesRows(t, records)
 	page, err := template.ParseFiles("testdata/alerts.tmpl")
@@ -82,13 +84,13 @@ func inlineSettings(t *testing.T, key string, s settings) string {
 	}
 	var list []string
 	v := reflect.ValueOf(s)
-	for i := range v.NumField() {
-		f := v.Type().Field(i)
-		if f.Anonymous || f.Tag.Get("deprecated") != "" {
+	for _, f := range reflect.VisibleFields(v.Type()) {
+		_, common := reflect.TypeFor[Common]().FieldByName(f.Name)
+		if f.Anonymous || common || f.Tag.Get("deprecated") != "" {
 			continue
 		}
 		var n yaml.Node
-		require.NoError(t, n.Encode(v.Field(i).Interface()))
+		require.NoError(t, n.Encode(v.FieldByIndex(f.Index).Interface()))
 		n.Style = yaml.FlowStyle
 		value, err := yaml.Marshal(&n)
 		require.NoError(t, err)

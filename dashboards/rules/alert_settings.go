@@ -50,6 +50,12 @@ type Share struct {
 	MinCount float64    `yaml:"min_count" doc:"Minimum sample size in the window, such as the number of chats or calls."`
 }
 
+// Rate configures an alert on a ratio that is high, or far above its usual value.
+type Rate struct {
+	Share    `yaml:",inline"`
+	Adaptive `yaml:",inline"`
+}
+
 // Quantile configures an alert on a quantile of durations.
 type Quantile struct {
 	Common   `yaml:",inline"`
@@ -124,12 +130,14 @@ type Score struct {
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of CSAT ratings in the window."`
 }
 
-// ScoreDrop configures an alert on a drop in the average CSAT rating.
+// ScoreDrop configures an alert on a drop in the average CSAT rating. The settings after Adaptive
+// apply only while the comparison with usual values is off.
 type ScoreDrop struct {
 	Common   `yaml:",inline"`
-	Window   Duration `yaml:"window" doc:"Time window to evaluate."`
+	Adaptive `yaml:",inline"`
+	Window   Duration `yaml:"window" doc:"Time window to evaluate if sensitivity is off."`
 	Before   int      `yaml:"before" deprecated:"0.2.0" doc:"The alert always compares with the previous window."`
-	Points   float64  `yaml:"points" most:"4" lenient:"true" doc:"Threshold for the drop, in points on the scale from 1 to 5."`
+	Points   float64  `yaml:"points" most:"4" lenient:"true" doc:"Threshold for the drop if sensitivity is off, in points on the scale from 1 to 5."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of CSAT ratings in each of the two periods."`
 }
 
@@ -143,12 +151,13 @@ type ResponseDrop struct {
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of surveys shown in each of the two periods."`
 }
 
-// GradeDrop configures an alert on a drop in an evaluation score, which ranges from 0 to 1.
-type GradeDrop struct {
+// GradeChange configures an alert on a change in an evaluation score, which ranges from 0 to 1.
+type GradeChange struct {
 	Common   `yaml:",inline"`
+	Adaptive `yaml:",inline"`
 	Window   Duration `yaml:"window" doc:"Time window to evaluate."`
 	Before   Duration `yaml:"before" doc:"Length of the previous period, which the window is compared with."`
-	Points   float64  `yaml:"points" most:"1" doc:"Threshold for the drop in the average score, from 0 to 1."`
+	Points   float64  `yaml:"points" most:"1" doc:"Threshold for the change in the average score, from 0 to 1."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of scores in each of the two periods."`
 }
 
@@ -239,10 +248,14 @@ func formatPercent(v float64) string { return fmt.Sprint(round(100*v)) + "%" }
 func checkSettings(s settings) error {
 	err := s.validate()
 	v := reflect.ValueOf(s)
-	for i := 0; i < v.NumField() && err == nil; i++ {
-		f := v.Type().Field(i)
+	for _, f := range reflect.VisibleFields(v.Type()) {
+		if err != nil {
+			break
+		}
 		name := f.Tag.Get("yaml")
-		switch value := v.Field(i).Interface().(type) {
+		switch value := v.FieldByIndex(f.Index).Interface().(type) {
+		case Adaptive:
+			err = value.check()
 		case Duration:
 			err = errorIf(name, value, value < minute && f.Tag.Get("least") == "", "a duration of at least 1m")
 		case []Duration:

@@ -119,13 +119,18 @@ func (a Alerts) propagateDisabled() Alerts {
 	a = maps.Clone(a)
 	for _, r := range alertSpecs() {
 		if r.name != "" && a[r.key] != nil && a[r.name].common().Disabled {
-			s := reflect.New(reflect.TypeOf(a[r.key])).Elem()
-			s.Set(reflect.ValueOf(a[r.key]))
-			s.FieldByName("Disabled").SetBool(true)
-			a[r.key] = settingsIn(s)
+			a.set(r.key, "Disabled", true)
 		}
 	}
 	return a
+}
+
+// set changes one field of an alert's settings.
+func (a Alerts) set(key, field string, value any) {
+	s := reflect.New(reflect.TypeOf(a[key])).Elem()
+	s.Set(reflect.ValueOf(a[key]))
+	s.FieldByName(field).Set(reflect.ValueOf(value))
+	a[key] = settingsIn(s)
 }
 
 // selection is the context for building an alert's rules for a subset of bots and channels. Each
@@ -158,7 +163,7 @@ func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, 
 		sel.settings = s
 		form(sel, s)
 	}
-	for i := range b.cfg.Overrides {
+	for _, i := range b.overrideOrder(r.key) {
 		o := &b.cfg.Overrides[i]
 		changed, ok := o.Alerts[r.key].(S)
 		if !ok || reflect.DeepEqual(changed, all) {
@@ -180,4 +185,20 @@ func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, 
 	for _, rules := range own {
 		rules()
 	}
+}
+
+// overrideOrder returns the indexes of the overrides in their order of precedence for an alert. An
+// override can also change an alert's sensitivity by tuning another alert. That must not hide a
+// later override that configures the alert itself.
+func (b *builder) overrideOrder(key string) []int {
+	var direct, indirect []int
+	general := b.given.Alerts.propagateDisabled()[key]
+	for i, o := range b.given.Overrides {
+		if reflect.DeepEqual(o.Alerts.propagateDisabled()[key], general) {
+			indirect = append(indirect, i)
+		} else {
+			direct = append(direct, i)
+		}
+	}
+	return slices.Concat(direct, indirect)
 }

@@ -144,7 +144,7 @@ var firingCases = []firingCase{
 	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+45x768 34595+35x480; ` +
 		`bot_segment_chats_total{segment="acme",outcome="abandoned"} _x768 0+15x480`, []string{"191h"}, []string{"194h", "240h"}},
 	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+9x768 6918+6x200 8127+9x200; ` +
-		`bot_segment_chats_total{segment="acme",outcome="escalated"} 0+1x768 772+4x200 1573+1x200`, []string{"194h", "290h"}, []string{"240h"}},
+		`bot_segment_chats_total{segment="acme",outcome="escalated"} 0+1x768 772+4x200 1573+1x200`, []string{"194h", "290h"}, []string{"200h", "240h"}},
 	// The alert ignores a segment without history, and the mixture of segments beyond the limit.
 	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="new",outcome="abandoned"} _x768 0+50x400; ` +
 		`bot_segment_chats_total{segment="__other__",outcome="contained"} 0+50x1200; ` +
@@ -163,8 +163,16 @@ var firingCases = []firingCase{
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0+60x1700; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0+0.4x1700`, []string{"1h", "25h40m"}, nil},
 	{"BotHandoverUnanswered", "5m", `bot_handover_wait_seconds_count 0+1x600; bot_handover_unanswered_total 0x360 0+3x240`, []string{"30h"}, []string{"42h"}},
 	{"BotNegativeFeedbackHigh", "30m", `bot_feedback_ratings{rating="positive"} 0+3x200; bot_feedback_ratings{rating="negative"} 0x48 0+3x150`, []string{"24h"}, []string{"48h"}},
-	{"BotCSATLow", "1h", `bot_csat_votes{score="3"} 0+1x400; bot_csat_points 0+3x400`, []string{"24h"}, []string{"100h"}},
-	{"BotCSATDropped", "1h", `bot_csat_votes{score="4"} 0+2x400; bot_csat_points 0+9x168 1512+8x232`, []string{"168h"}, []string{"330h"}},
+	{"BotNegativeFeedbackHigh", "15m", `bot_feedback_total{rating="positive"} 0+18x900; bot_feedback_total{rating="negative"} 0+2x800 1608+8x100`, []string{"200h"}, []string{"203h"}},
+	{"BotCSATLow", "1h", `bot_csat_score_count 0+1x400; bot_csat_score_sum 0+3x400`, []string{"24h"}, []string{"100h"}},
+	{"BotCSATDropped", "1h", `bot_csat_score_count 0+2x400; bot_csat_score_sum 0+9x192 1735+7x208`, []string{"192h"}, []string{"216h", "330h"}},
+	// Without a whole day of history, the ratings must be clearly below the assumed value.
+	{"BotCSATDropped", "5m", `bot_csat_score_count 0+8x400; bot_csat_score_sum 0+30x144 4336+16x256`, []string{"12h"}, []string{"13h"}},
+	// A bot in its first week is compared with its whole history.
+	{"BotCSATDropped", "5m", `bot_csat_score_count 0+2x900; bot_csat_score_sum 0+8.4x720 6054+6x180`, []string{"60h"}, []string{"63h"}},
+	// In the next two cases, the exporter loses its state and starts again from 0, just when the ratings fall.
+	{"BotCSATDropped", "5m", `bot_csat_score_count 0+4x2400 0+4x600; bot_csat_score_sum 0+16.8x2400 0+4x600`, []string{"200h"}, []string{"201h", "230h"}},
+	{"BotCSATLow", "1h", `bot_csat_score_count 0+50x200 0+50x99; bot_csat_score_sum 0+210x200 0+50x99`, []string{"200h"}, []string{"245h"}},
 	{"BotCSATResponseCollapsed", "1h", `bot_csat_offered_total 0+100x300; bot_csat_score_count 0+40x200 8019+19x100`, []string{"200h"}, []string{"225h"}},
 	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+9x200; bot_llm_calls_total{error="timeout",model="gpt-5"} _x60 0+2x30 60x110`, []string{"60m", "150m"}, []string{"85m"}},
 	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+1x400; bot_llm_calls_total{error="timeout"} 0x60 0+9x10 90x330`, []string{"60m", "4h"}, []string{"75m"}}, // resolves after a short outage
@@ -183,6 +191,8 @@ var firingCases = []firingCase{
 	{"BotToolErrorsHigh", "1m", `bot_tool_calls_total{tool="a",error=""} 0+1x300; bot_tool_calls_total{tool="a",error="timeout"} 0+1x300; bot_tool_calls_total{tool="b",error=""} 0+99x300`, []string{"5m"}, []string{"2h"}},
 	{"BotBlocksAboveLastWeek", "30m", `bot_guardrail_checks_total{result="passed"} 0+100x600; bot_guardrail_checks_total{result="blocked"} 0+2x360 720+30x240`, []string{"179h"}, []string{"190h"}},
 	{"BotEvaluationScoreDropped", "1h", `bot_evaluation_score_sum{evaluator="e"} 0+80x200 16069+69x100; bot_evaluation_score_count{evaluator="e"} 0+100x300`, []string{"200h"}, []string{"225h"}},
+	{"BotEvaluationScoreDropped", "1h", `bot_evaluation_score_sum{evaluator="hallucination"} 0+0.5x200 106+6x100; ` +
+		`bot_evaluation_score_count{evaluator="hallucination"} 0+10x300`, []string{"200h"}, []string{"210h"}},
 	{"BotEventsLate", "1m", `bot_event_delay_seconds_bucket{le="600"} 0x200; bot_event_delay_seconds_bucket{le="3600"} 0+2x200; bot_event_delay_seconds_bucket{le="+Inf"} 0+2x200; bot_event_delay_seconds_count 0+2x200`,
 		[]string{"20m"}, []string{"1h"}},
 	{"BotEventsLost warning", "1m", `bot_events_lost_total 0x30 7x200`, []string{"29m", "95m"}, []string{"60m"}},
@@ -262,6 +272,7 @@ func TestEveryAlertFires(t *testing.T) {
 			for _, r := range rules[name] {
 				if strings.HasPrefix(r.Labels["severity"], severity) {
 					firing := past.fires(t, r, every, until)
+					past.addAlerts(r, firing, every, until)
 					for at := range firing {
 						assert.False(t, on[at] && r.Labels["window"] == "", "after %s, two severities fire and neither inhibits the other", at)
 						on[at] = true

@@ -18,7 +18,7 @@ import (
 )
 
 // condition is an independent Go implementation of an alert's condition. If an alert has several
-// rules, a label value after its name selects one of them, as in "BotSilent 10m".
+// rules, label values after its name select one of them, as in "BotSilent 10m".
 type condition struct {
 	alert, interval string
 	rates           string // quantities to simulate, each with its typical increase per interval: "chats 5, asked 1.5"
@@ -44,6 +44,19 @@ func (p *randomHistory) increase(window, quantity string, ago ...string) float64
 	}
 	n := p.samples(window)
 	return (p.sums[quantity][end] - p.sums[quantity][end-n+1]) * float64(n) / float64(n-1)
+}
+
+// sampled emulates increase over a subquery with the given step.
+func (p *randomHistory) sampled(window, step, quantity, ago string) float64 {
+	stride := p.samples(step)
+	n := p.samples(window) / stride
+	last := (p.now - p.samples(ago)) / stride * stride
+	return (p.sums[quantity][last] - p.sums[quantity][last-(n-1)*stride]) * float64(n) / float64(n-1)
+}
+
+// weekBefore returns a quantity's increase over the week that ended the given time ago.
+func (p *randomHistory) weekBefore(ago, quantity string) float64 {
+	return p.sampled(day7, "1h", quantity, ago)
 }
 
 func (p *randomHistory) samples(text string) int { return int(parseDuration(p.t, text) / p.interval) }
@@ -81,6 +94,8 @@ const (
 	handovers = "bot_chats_started_total=chats; bot_handover_chats_total=asked"
 	calls     = `bot_llm_calls_total{error=""}=fine; bot_llm_calls_total{error="timeout"}=failed`
 	silence   = `bot_messages_total{sender="user"}=asked; bot_chats_started_total=chats; bot_response_seconds_count{sender="bot"}=answered`
+	ratings   = "bot_csat_score_count=two+five; bot_csat_score_sum=two+two+five+five+five+five+five"
+	grades    = `bot_evaluation_score_sum{evaluator="e"}=good; bot_evaluation_score_count{evaluator="e"}=good+bad`
 	messages  = `bot_messages_total{sender="user"}=written`
 )
 
@@ -90,11 +105,7 @@ const segmentChats = `bot_segment_chats_total{segment="s",outcome="contained"}=g
 // segmentRose returns the condition of BotSegmentUnhealthy for one window.
 func segmentRose(window, baselineEnd string) func(*randomHistory) bool {
 	return func(p *randomHistory) bool {
-		before := func(quantity string) float64 { // emulates increase over 168 hourly samples
-			hour := p.samples("1h")
-			last := (p.now - p.samples(baselineEnd)) / hour * hour
-			return (p.sums[quantity][last] - p.sums[quantity][last-167*hour]) * 168 / 167
-		}
+		before := func(quantity string) float64 { return p.weekBefore(baselineEnd, quantity) }
 		n := p.increase(window, "good") + p.increase(window, "asked") + p.increase(window, "left")
 		return slices.ContainsFunc([]string{"asked", "left"}, func(quantity string) bool {
 			baseline := (before(quantity) + 3) / (before("good") + before("asked") + before("left"))
@@ -113,8 +124,8 @@ var conditions = []condition{
 			!(p.increase("1h", "asked")/p.increase("1h", "chats") <= 0.3 && p.increase("1h", "chats") >= 12.5)
 	}},
 	{"BotHandoverRateHigh last week", "30m", "chats 20, asked 5", handovers, func(p *randomHistory) bool {
-		before := p.increase(day7, "asked", "6h") / p.increase(day7, "chats", "6h")
-		return p.increase("6h", "asked")/p.increase("6h", "chats") > 1.5*before+0.05 && p.increase("6h", "chats") >= 200 && p.increase(day7, "chats", "6h") >= 200 && 9*p.increase("1h", "asked") >= p.increase("6h", "asked")
+		before := p.weekBefore("6h", "asked") / p.weekBefore("6h", "chats")
+		return p.increase("6h", "asked")/p.increase("6h", "chats") > 1.5*before+0.05 && p.increase("6h", "chats") >= 200 && p.weekBefore("6h", "chats") >= 200 && 9*p.increase("1h", "asked") >= p.increase("6h", "asked")
 	}},
 	{"BotHandoverFell", "20m", "chats 40, asked 8", handovers, func(p *randomHistory) bool {
 		usual := func(ago string) float64 {
@@ -169,19 +180,18 @@ var conditions = []condition{
 		all := func(window string) float64 { return p.increase(window, "good") + p.increase(window, "bad") }
 		return p.increase("24h", "bad")/all("24h") > 0.4 && !(p.increase("6h", "bad")/all("6h") <= 0.4) && all("24h") >= 100
 	}},
-	{"BotCSATLow", "12h", "two 2, five 2", "bot_csat_votes=two+five; bot_csat_points=two+two+five+five+five+five+five", func(p *randomHistory) bool {
+	{"BotCSATLow", "12h", "two 2, five 2", ratings, func(p *randomHistory) bool {
 		all := p.increase(day7, "two") + p.increase(day7, "five")
 		return (2*p.increase(day7, "two")+5*p.increase(day7, "five"))/all < 3.5 && all >= 50
 	}},
-	{"BotCSATDropped", "12h", "two 8, five 8", "bot_csat_votes=two+five; bot_csat_points=two+two+five+five+five+five+five", func(p *randomHistory) bool {
-		all := func(ago string) float64 { return p.increase(day7, "two", ago) + p.increase(day7, "five", ago) }
-		score := func(ago string) float64 {
-			return (2*p.increase(day7, "two", ago) + 5*p.increase(day7, "five", ago)) / all(ago)
-		}
-		return score(day7)-score("0s") > 0.4 && all("0s") >= 200 && all(day7) >= 200
+	{"BotCSATDropped", "1h", "two 0.7, five 0.7", ratings, func(p *randomHistory) bool {
+		two, five := p.increase(day7, "two"), p.increase(day7, "five")
+		twoBefore, fiveBefore := p.weekBefore(day7, "two"), p.weekBefore(day7, "five")
+		drop := (2*twoBefore+5*fiveBefore)/(twoBefore+fiveBefore) - (2*two+5*five)/(two+five)
+		return drop > 0.4 && two+five >= 200 && twoBefore+fiveBefore >= 200
 	}},
-	{"BotCSATResponseCollapsed", "4h", "offered 20, voted 6", "bot_csat_offered_total=offered; bot_csat_score_count=voted", func(p *randomHistory) bool {
-		return p.increase("24h", "voted")/p.increase("24h", "offered") < 0.5*p.increase(day7, "voted", "24h")/p.increase(day7, "offered", "24h") && p.increase("24h", "offered") >= 100 && p.increase(day7, "offered", "24h") >= 100
+	{"BotCSATResponseCollapsed", "1h", "offered 5, voted 1.5", "bot_csat_offered_total=offered; bot_csat_score_count=voted", func(p *randomHistory) bool {
+		return p.increase("24h", "voted")/p.increase("24h", "offered") < 0.5*p.weekBefore("24h", "voted")/p.weekBefore("24h", "offered") && p.increase("24h", "offered") >= 100 && p.weekBefore("24h", "offered") >= 100
 	}},
 	{"BotTrafficStopped 8m", "2m", "written 25", messages, func(p *randomHistory) bool {
 		return (p.lowest("1h", "written", "3h", "9990m") > 500 && p.highest("6h", "written", "6h") > 1500 ||
@@ -212,29 +222,30 @@ var conditions = []condition{
 		share := func(window string) float64 { return p.increase(window, "failed") / all(window) }
 		return share("6h") > 0.1 && share("90m") > 0.1 && all("90m") >= 12.5 && !(share("15m") <= 0.1 && all("15m") >= 12.5) && all("6h") >= 50
 	}},
-	{"BotModelCostHigh", "4h", "cost 3, calls 20, chats 1", `bot_llm_cost_total{currency="USD"}=cost; bot_llm_calls_total=calls; bot_chats_started_total=chats`, func(p *randomHistory) bool {
+	{"BotModelCostHigh", "1h", "cost 0.75, calls 5, chats 0.25", `bot_llm_cost_total{currency="USD"}=cost; bot_llm_calls_total=calls; bot_chats_started_total=chats`, func(p *randomHistory) bool {
 		cost, part := p.increase("24h", "cost"), 1.0/7
 		if chats := p.increase("24h", "chats"); chats > 0 { // the baseline scales with the number of chats
-			part = max(part, chats/p.increase(day7, "chats", "24h"))
+			part = max(part, chats/p.weekBefore("24h", "chats"))
 		}
-		return cost > 2*p.increase("24h", "cost", day7)+5 && cost > 2*p.increase(day7, "cost", "24h")*part+5 && p.increase("24h", "calls") >= 100
+		return cost > 2*p.increase("24h", "cost", day7)+5 && cost > 2*p.weekBefore("24h", "cost")*part+5 && p.increase("24h", "calls") >= 100
 	}},
 	{"BotToolErrorsHigh", "5m", "fine 3, failed 0.8", `bot_tool_calls_total{tool="a",error=""}=fine; bot_tool_calls_total{tool="a",error="timeout"}=failed`, func(p *randomHistory) bool {
 		all := p.increase("1h", "fine") + p.increase("1h", "failed")
 		return p.increase("1h", "failed")/all > 0.2 && all >= 40
 	}},
 	{"BotBlocksAboveLastWeek", "5m", "fine 9, blocked 1.2", `bot_guardrail_checks_total{result="passed"}=fine; bot_guardrail_checks_total{result="blocked"}=blocked`, func(p *randomHistory) bool {
-		all := func(window, ago string) float64 {
-			return p.increase(window, "fine", ago) + p.increase(window, "blocked", ago)
-		}
-		return p.increase("1h", "blocked")/all("1h", "0s") > 2*p.increase(day7, "blocked", "1h")/all(day7, "1h")+0.05 && all("1h", "0s") >= 100 && all(day7, "1h") >= 100 &&
+		all, before := p.increase("1h", "fine")+p.increase("1h", "blocked"), p.weekBefore("1h", "fine")+p.weekBefore("1h", "blocked")
+		return p.increase("1h", "blocked")/all > 2*p.weekBefore("1h", "blocked")/before+0.05 && all >= 100 && before >= 100 &&
 			12*p.increase("10m", "blocked") >= p.increase("1h", "blocked")
 	}},
-	{"BotEvaluationScoreDropped", "4h", "good 5, bad 5", `bot_evaluation_score_sum{evaluator="e"}=good; bot_evaluation_score_count{evaluator="e"}=good+bad`, func(p *randomHistory) bool {
-		all := func(window, ago string) float64 {
-			return p.increase(window, "good", ago) + p.increase(window, "bad", ago)
-		}
-		return p.increase("24h", "good")/all("24h", "0s") < p.increase(day7, "good", "24h")/all(day7, "24h")-0.1 && all("24h", "0s") >= 50 && all(day7, "24h") >= 50
+	{"BotEvaluationScoreDropped off", "1h", "good 1.25, bad 1.25", grades, func(p *randomHistory) bool {
+		all, before := p.increase("24h", "good")+p.increase("24h", "bad"), p.weekBefore("24h", "good")+p.weekBefore("24h", "bad")
+		return p.increase("24h", "good")/all < p.weekBefore("24h", "good")/before-0.1 && all >= 50 && before >= 50
+	}},
+	{"BotEvaluationScoreDropped", "1h", "good 1.25, bad 1.25", grades, func(p *randomHistory) bool {
+		all, before := p.increase("24h", "good")+p.increase("24h", "bad"), p.weekBefore("24h", "good")+p.weekBefore("24h", "bad")
+		change := p.increase("24h", "good")/all - p.weekBefore("24h", "good")/before
+		return math.Abs(change) > math.Sqrt(0.01+3.5/all) && all >= 50 && before >= 50
 	}},
 	{"BotEventsLate", "3m", "soon 5, late 0.6", `bot_event_delay_seconds_bucket{le="900"}=soon; bot_event_delay_seconds_bucket{le="3600"}=soon+late; ` +
 		`bot_event_delay_seconds_bucket{le="+Inf"}=soon+late; bot_event_delay_seconds_count=soon+late`, func(p *randomHistory) bool {
@@ -344,16 +355,25 @@ func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *
 // The test compares each alert's PromQL with its reference condition, on random histories that fall
 // on both sides of the thresholds.
 func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
-	_, alerts, err := Rules(Defaults())
+	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
+	conditions := slices.Concat(conditions, usualConditions())
 	for _, a := range alerts {
+		if a.Incident {
+			continue // it depends on its own state, so TestIncidentLastsUntilTheKPIHasRecovered tests it
+		}
 		r := a.prometheusRule(Defaults())
+		if s, ok := a.Settings.(adaptiveSettings); ok {
+			r.Labels["sensitivity"] = s.adaptive().Sensitivity
+		}
 		i := slices.IndexFunc(conditions, func(l condition) bool { return l.matches(r) })
-		if i < 0 {
+		if i < 0 && a.Labels["budget"] == "" {
 			// These three alerts need no reference condition, because they only count processes.
 			if !slices.Contains([]string{"BotExporterDown", "BotReceiverDown", "BotCountedTwice"}, r.Alert) {
 				assert.NotRegexp(t, `[<>]=? [0-9.]*[1-9]`, r.Expr, "%s %s has a threshold: add a reference implementation to conditions", r.Alert, r.Labels)
 			}
+		}
+		if i < 0 {
 			continue
 		}
 		t.Run(conditions[i].alert, func(t *testing.T) {
@@ -372,7 +392,13 @@ func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 
 // matches reports whether the condition belongs to the rule.
 func (l *condition) matches(r rule) bool {
-	name, labelValue, _ := strings.Cut(l.alert, " ")
+	words := strings.Fields(l.alert)
+	labelWords := strings.Fields(strings.Join(slices.Collect(maps.Values(r.Labels)), " "))
+	for _, word := range words[1:] {
+		if !slices.Contains(labelWords, word) {
+			return false
+		}
+	}
 	metric := l.series[:strings.IndexAny(l.series, "{:=")]
-	return r.Alert == name && strings.Contains(r.Expr, metric) && (labelValue == "" || slices.Contains(slices.Collect(maps.Values(r.Labels)), labelValue))
+	return r.Alert == words[0] && strings.Contains(r.Expr, metric) && slices.Contains(words, "usual") == (r.Labels["baseline"] != "")
 }

@@ -116,7 +116,7 @@ overrides:
 alerts: {BotFallbackRateHigh: {above: 0.4, min_count: 99}, BotTrafficStopped: {mute_days: [2026-04-06, 12-25]}}
 `)
 	require.NoError(t, err)
-	want := Settings[Share](cfg.Alerts, "BotFallbackRateHigh")
+	want := Settings[Rate](cfg.Alerts, "BotFallbackRateHigh")
 	require.Equal(t, want, cfg.Overrides[1].Alerts["BotFallbackRateHigh"])
 	require.Equal(t, 99.0, want.MinCount)
 	want.Above = 0.5

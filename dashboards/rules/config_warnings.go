@@ -55,14 +55,14 @@ func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
 		s = spend
 	}
 	v, parent := reflect.ValueOf(s), reflect.ValueOf(inherited)
-	for i := range v.NumField() {
-		f := v.Type().Field(i)
+	for _, f := range reflect.VisibleFields(v.Type()) {
 		if f.Type.Kind() != reflect.Float64 || f.Tag.Get("deprecated") != "" {
 			continue
 		}
-		value, name, allowed := v.Field(i).Float(), path+"."+f.Tag.Get("yaml"), rangeOf(f)
+		value, name, allowed := v.FieldByIndex(f.Index).Float(), path+"."+f.Tag.Get("yaml"), rangeOf(f)
+		inheritedValue := parent.FieldByIndex(f.Index).Float()
 		switch {
-		case math.Float64bits(value) == math.Float64bits(parent.Field(i).Float()): // skip inherited values; compare bits because NaN != NaN
+		case math.Float64bits(value) == math.Float64bits(inheritedValue): // skip inherited values; compare bits because NaN != NaN
 		case math.IsNaN(value):
 			w.Add(name, value, "comparisons with NaN are always false; use a number, or set disabled: true to turn the alert off")
 		case allowed.excludes(value):

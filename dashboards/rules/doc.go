@@ -17,7 +17,8 @@
 // recording_rules.go.
 //
 // No alert may read a recorded series. This lets alerts work on the first day, and in Grafana
-// without our recording rules.
+// without our recording rules. Only the rule that combines an alert's windows reads ALERTS, and Grafana
+// does without that rule.
 //
 // The package contains no metric names as strings, does no I/O and knows nothing about the layout
 // of dashboards. By convention, the UID of an alert's dashboard is "bot-" followed by the alert's

@@ -31,7 +31,8 @@ const (
 
 // builder collects the rules of all modules.
 type builder struct {
-	cfg     Config
+	given   Config // as the user wrote it
+	cfg     Config // with the settings resolved that depend on other settings
 	scope   promql.Scope
 	module  string
 	records []Record
@@ -41,11 +42,12 @@ type builder struct {
 }
 
 func newBuilder(cfg Config) *builder {
-	cfg.Alerts, cfg.Overrides = cfg.Alerts.propagateDisabled(), slices.Clone(cfg.Overrides)
+	given := cfg
+	cfg.Alerts, cfg.Overrides = cfg.Alerts.resolveSensitivity().propagateDisabled(), slices.Clone(cfg.Overrides)
 	for i := range cfg.Overrides {
-		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.propagateDisabled()
+		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled()
 	}
-	b := &builder{cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
+	b := &builder{given: given, cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
 	if s := strings.TrimSpace(cfg.Selector); s != "" {
 		b.scope.Target = []string{s}
 	}
@@ -135,7 +137,7 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	add("recorded", optionalGroups(cfg, list))
 	w.yaml(operatorFile, fmt.Sprintf(generatedHeader, "../prometheus/"), operatorManifest(cfg, all))
 	w.yaml(grafanaFile, fmt.Sprintf(generatedHeader, "../../../prometheus/"), grafanaProvisioning(cfg, alerts))
-	_, documentedAlerts, err := Rules(cfg.withExampleBudget())
+	documentedAlerts, err := documentedRules(cfg)
 	if err != nil {
 		return nil, fmt.Errorf("rules: %w", err)
 	}

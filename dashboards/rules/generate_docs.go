@@ -5,7 +5,9 @@ import (
 	"cmp"
 	_ "embed" // for readme.tmpl
 	"fmt"
+	"maps"
 	"reflect"
+	"slices"
 	"strings"
 	"text/template"
 
@@ -23,6 +25,29 @@ func readme(cfg Config) (*bytes.Buffer, error) {
 		return &b, err
 	}
 	return &b, t.Execute(&b, cfg)
+}
+
+// documentedRules returns the rules that the documentation describes. Besides the configured rules,
+// these are the rules for a budget, and those that apply only if an alert's sensitivity is off.
+func documentedRules(cfg Config) ([]*Alert, error) {
+	cfg = cfg.withExampleBudget()
+	_, alerts, err := Rules(cfg)
+	if err != nil {
+		return nil, err
+	}
+	cfg.Alerts = maps.Clone(cfg.Alerts)
+	for key, s := range cfg.Alerts {
+		if _, ok := s.(adaptiveSettings); ok {
+			cfg.Alerts.set(key, "Sensitivity", sensitivityOff)
+		}
+	}
+	for _, a := range AlertRules(cfg) {
+		if !slices.ContainsFunc(alerts, func(b *Alert) bool { return a.Key == b.Key && a.Threshold == b.Threshold }) {
+			a.Threshold = "the sensitivity of " + a.Name + " is off and " + a.Threshold
+			alerts = append(alerts, a)
+		}
+	}
+	return alerts, nil
 }
 
 // documentedConfig returns the configuration as commented YAML. Each setting has a line comment,

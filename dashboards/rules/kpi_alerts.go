@@ -13,16 +13,17 @@ import (
 func kpiAlerts() []alertSpec {
 	return []alertSpec{
 		// Handover
-		alert("BotHandoverRateHigh", Share{
+		alert("BotHandoverRateHigh", Rate{Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour, day}, Above: 0.3, MinCount: 50,
-		}, shareAlert{
+		}, automatic}, shareAlert{
 			kpi:     collectors.ChatsHandoverRate,
 			rate:    "chat handover rate",
 			wholes:  "chats",
 			parts:   "included a request for a human agent",
 			meaning: "Users ask for a human agent in a high percentage of chats.",
 			cause:   topicCause(session.Escalated),
-		}.high),
+		}.highOrUnusual),
+		// This rule exists only while BotHandoverRateHigh does not compare with usual values.
 		alert("BotHandoverRateAboveLastWeek", LastWeek{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: 6 * hour, Factor: 1.5, Points: 0.05, MinCount: 200,
 		}, shareAlert{
@@ -36,7 +37,7 @@ func kpiAlerts() []alertSpec {
 		// number is today's number of chats times the handover rate at the same time yesterday and
 		// last week.
 		chartedRule("BotHandoverFell", ShareDrop{
-			Common: Common{Severity: warning, For: 5 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,
+			Common: Common{Severity: warning, For: 15 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,
 		}, func(sel selection, s ShareDrop) (promql.Expr, Signal) {
 			rate := collectors.ChatsHandoverRate
 			usual := func(sel selection, ago Duration) promql.Expr {
@@ -64,7 +65,7 @@ func kpiAlerts() []alertSpec {
 				"predict at least {min_count} such chats today",
 		}),
 		alert("BotHandoverWaitLong", Quantile{
-			Common: Common{Severity: warning, For: 10 * minute}, Window: hour, Quantile: 0.75, Above: 5 * minute, MinCount: 20,
+			Common: Common{Severity: warning, For: 20 * minute}, Window: hour, Quantile: 0.75, Above: 5 * minute, MinCount: 20,
 		}, quantileAlert{
 			kpi:     collectors.WaitForOperator,
 			name:    "handover wait time",
@@ -129,19 +130,19 @@ func kpiAlerts() []alertSpec {
 			impact:  "Users are waiting too long for the bot to respond.",
 			meaning: "The bot takes a long time to respond to user messages.",
 		}.high),
-		alert("BotFallbackRateHigh", Share{
+		alert("BotFallbackRateHigh", Rate{Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour}, Above: 0.2, MinCount: 100,
-		}, shareAlert{
+		}, automatic}, shareAlert{
 			kpi:    collectors.FallbackRate,
 			rate:   "fallback rate",
 			wholes: "bot messages",
 			parts:  "were fallbacks, which the bot sends when it does not understand the user",
 			meaning: "A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand " +
 				"the user.",
-		}.high),
-		alert("BotChatsAbandoned", Share{
+		}.highOrUnusual),
+		alert("BotChatsAbandoned", Rate{Share{
 			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{6 * hour}, Above: 0.3, MinCount: 60,
-		}, shareAlert{
+		}, automatic}, shareAlert{
 			kpi:    collectors.AbandonedChats,
 			rate:   "abandonment rate",
 			wholes: "engaged chats",
@@ -149,28 +150,29 @@ func kpiAlerts() []alertSpec {
 			meaning: "A high percentage of chats end with an unanswered user message, or right after the bot failed to " +
 				"understand the user. Only engaged chats (chats with a user message or a handover) are included.",
 			cause: topicCause(session.Abandoned),
-		}.high),
+		}.highOrUnusual),
 
 		// Segments
 		segmentAlert(),
 
 		// Feedback
-		alert("BotNegativeFeedbackHigh", Share{
+		alert("BotNegativeFeedbackHigh", Rate{Share{
 			Common: Common{Severity: warning, For: 30 * minute}, Windows: []Duration{day}, Above: 0.4, MinCount: 100,
-		}, shareAlert{
-			kpi:     collectors.NegativeShare,
-			rate:    "negative feedback rate",
-			wholes:  "feedback ratings",
-			parts:   "were negative (thumbs down)",
-			meaning: "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
-		}.high),
+		}, automatic}, shareAlert{
+			kpi:      collectors.NegativeShare,
+			counters: &collectors.NegativeFirstShare,
+			rate:     "negative feedback rate",
+			wholes:   "feedback ratings",
+			parts:    "were negative (thumbs down)",
+			meaning:  "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
+		}.highOrUnusual),
 
 		// Satisfaction
 		chartedRule("BotCSATLow", Score{
 			Common: Common{Severity: warning, For: hour}, Window: week, Below: 3.5, MinCount: 50,
 		}, func(sel selection, s Score) (promql.Expr, Signal) {
-			csat := collectors.AverageScore
-			sel.recordLimit(csat, s.Below, 0, s.MinCount)
+			csat := collectors.AverageFirstScore
+			sel.recordLimit(collectors.AverageScore, s.Below, 0, s.MinCount)
 			signal := ratioSignal(csat, s.Window, fixedAt(s.Below))
 			return sel.withMinCount(sel.crossed(signal, "<"), csat.Denominator, s.Window, 0, s.MinCount), signal
 		}, Alert{
@@ -182,26 +184,9 @@ func kpiAlerts() []alertSpec {
 			Threshold: "the average CSAT rating in the last {window} is below {below}. That period must have at least " +
 				"{min_count} ratings",
 		}),
-		chartedRule("BotCSATDropped", ScoreDrop{
-			Common: Common{Severity: warning, For: hour}, Window: week, Before: 2, Points: 0.4, MinCount: 200,
-		}, func(sel selection, s ScoreDrop) (promql.Expr, Signal) {
-			csat := collectors.AverageScore
-			sel.recordLimit(csat, 0, 0, 0)
-			before := func(sel selection) promql.Expr { return sel.ratio(csat, s.Window, s.Window) }
-			// The rule's value is the size of the drop, but a chart of the score itself is easier to read.
-			signal := ratioSignal(csat, s.Window, func(sel selection) promql.Expr { return before(sel).Sub(promql.Number(s.Points)) })
-			fall := before(sel).Sub(sel.ratio(csat, s.Window, 0)).Where(">", s.Points)
-			return sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount), signal
-		}, Alert{
-			Summary: botChannelPrefix + "the average CSAT rating fell by {{ $value | printf \"%.2f\" }} points (threshold " +
-				"{points}).",
-			Description: "In the last {window:words}, the average customer satisfaction (CSAT) rating of " + botChannelText +
-				" was {{ $value | printf \"%.2f\" }} points lower than in the previous {window:words}. Ratings range " +
-				"from 1 to 5.",
-			Meaning: "The average rating in customer satisfaction (CSAT) surveys is lower than in the previous period.",
-			Threshold: "the average CSAT rating in the last {window} is more than {points} points lower than in the {window} " +
-				"before. Each period must have at least {min_count} ratings",
-		}),
+		alert("BotCSATDropped", ScoreDrop{
+			Common: Common{Severity: warning, For: hour}, Adaptive: automatic, Window: week, Before: 2, Points: 0.4, MinCount: 200,
+		}, selection.csatDropped),
 		chartedRule("BotCSATResponseCollapsed", ResponseDrop{
 			Common: Common{Severity: warning, For: hour}, Window: day, Before: week, Factor: 0.5, MinCount: 100,
 		}, func(sel selection, s ResponseDrop) (promql.Expr, Signal) {
@@ -231,31 +216,33 @@ func kpiAlerts() []alertSpec {
 		}, selection.trafficStopped),
 
 		// Models and tools
-		alert("BotModelErrorsHigh", Share{
+		alert("BotModelErrorsHigh", Rate{Share{
 			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{15 * minute, 6 * hour}, Above: 0.1, MinCount: 50,
-		}, shareAlert{
+		}, automatic}, shareAlert{
 			kpi:     collectors.FailedLLMCalls,
+			outages: true,
 			rate:    "LLM error rate",
 			wholes:  "LLM calls",
 			parts:   "failed",
 			meaning: "A high percentage of the bot's LLM calls fail.",
 			cause: cause{collectors.FailedLLMCalls.Numerator, collectors.LLMCalls.Labels[3],
 				`Compared with yesterday, errors increased most for the model "%s".`},
-		}.high),
+		}.highOrUnusual),
 		alert("BotModelCostHigh", Spend{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: day, Weeks: 2, Factor: 2, Above: 5, MinCount: 100,
 		}, selection.costHigh),
-		alert("BotToolErrorsHigh", Share{
+		alert("BotToolErrorsHigh", Rate{Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour}, Above: 0.2, MinCount: 40,
-		}, shareAlert{
+		}, automatic}, shareAlert{
 			kpi:     collectors.FailedCallsOfTools,
+			outages: true,
 			rate:    "tool error rate",
 			wholes:  "calls to the tool",
 			parts:   "failed, so the bot may be unable to complete tasks that need this tool",
 			meaning: "A high percentage of the calls to one tool fail.",
 			per:     []metric.Label{collectors.Tool},
 			prefix:  "Tool {{ $labels.tool }} of " + botChannelText + ": ",
-		}.high),
+		}.highOrUnusual),
 
 		// Quality
 		alert("BotBlocksAboveLastWeek", LastWeek{
@@ -268,25 +255,9 @@ func kpiAlerts() []alertSpec {
 			meaning: "Guardrails (the bot's safety checks) block a much higher percentage of messages than in the previous " +
 				"week.",
 		}.aboveLastWeek),
-		chartedRule("BotEvaluationScoreDropped", GradeDrop{
-			Common: Common{Severity: warning, For: hour}, Window: day, Before: week, Points: 0.1, MinCount: 50,
-		}, func(sel selection, s GradeDrop) (promql.Expr, Signal) {
-			score, evaluator := collectors.AverageGrade, collectors.Evaluator
-			signal := ratioSignal(score, s.Window, func(sel selection) promql.Expr {
-				return sel.ratio(score, s.Before, s.Window, evaluator).Sub(promql.Number(s.Points))
-			}, evaluator)
-			return sel.withMinCountInBoth(sel.crossed(signal, "<"), score, s.Window, s.Before, s.MinCount, evaluator), signal
-		}, Alert{
-			Summary: botChannelPrefix + "the average score from evaluator {{ $labels.evaluator }} fell to " +
-				"{{ $value | printf \"%.2f\" }}, a drop of more than {points}.",
-			Description: "The alert compares the last {window:words} with the previous {before:words}. Scores range from 0 to 1. " +
-				"Either the responses of " + botChannelText + " got worse, or the evaluator now scores them " +
-				"differently.",
-			Meaning: "An evaluator (a person or program that scores the bot's responses) gives lower scores than in the " +
-				"previous period.",
-			Threshold: "the average score in the last {window} is more than {points} lower than in the {before} before. Each " +
-				"period must have at least {min_count} scores",
-		}),
+		alert("BotEvaluationScoreDropped", GradeChange{
+			Common: Common{Severity: warning, For: hour}, Adaptive: automatic, Window: day, Before: week, Points: 0.1, MinCount: 50,
+		}, selection.gradeChanged),
 
 		// Events
 		alert("BotEventsLate", Quantile{

@@ -79,8 +79,15 @@ func splitGroup(g group) (list []group) {
 	return append(list, g)
 }
 
+// reads reports whether r reads the series that one of the other rules records, or the alerts that it fires.
 func (r rule) reads(others []rule) bool {
-	return slices.ContainsFunc(others, func(o rule) bool { return o.Record != "" && strings.Contains(r.Expr, o.Record) })
+	return slices.ContainsFunc(others, func(o rule) bool {
+		if o.Record != "" {
+			return strings.Contains(r.Expr, o.Record)
+		}
+		sameAlert := o.Alert == r.Alert && o.Labels["override"] == r.Labels["override"]
+		return sameAlert && strings.Contains(r.Expr, alertSeries.Name)
+	})
 }
 
 // alertGroups returns the rule groups for a module's alerts.

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -20,6 +19,10 @@ func groupLabels(c collectors.Count, per []metric.Label) []metric.Label {
 	return slices.Concat(perJob, per)
 }
 
+// baselineWindow is a week that is sampled hourly. A baseline needs no more precision, and a rule that
+// read every sample of a week each minute would cost as much as all other rules together.
+const baselineWindow promql.Window = "7d:1h"
+
 // count returns a query for a count over a window. The parameter "ago" shifts the window into the
 // past.
 func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.Label) promql.Expr {
@@ -29,6 +32,9 @@ func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.La
 	}
 	if sel.charting {
 		return sel.scope.Count(c, sel.chartWindow(w), before, slices.Concat(sel.by, per)...)
+	}
+	if ago > 0 && w == week {
+		return sel.scope.Count(c, baselineWindow, before, groupLabels(c, per)...)
 	}
 	return sel.scope.Count(c, w.window(), before, groupLabels(c, per)...)
 }
@@ -100,6 +106,9 @@ type shareAlert struct {
 	wholes  string // describes the denominator, such as "LLM calls"
 	meaning string
 	cause   cause
+
+	outages  bool            // the ratio is an error rate, which an outage raises to nearly 100%
+	counters *collectors.KPI // replaces a KPI that is based on gauges in the rules that read last week
 
 	per        []metric.Label   // additional grouping labels
 	prefix     string           // template that starts the summary and names its subject; defaults to the bot and channel
@@ -213,57 +222,4 @@ func countAbove(count collectors.Count, per ...metric.Label) func(selection, Cou
 	return func(sel selection, s Count) promql.Expr {
 		return sel.count(count, s.Window, 0, per...).Where(">", s.Above)
 	}
-}
-
-// cause describes how to find the likely cause of an alert, which is the label value whose count
-// grew most compared with the previous day.
-type cause struct {
-	count collectors.Count
-	label metric.Label
-	text  string // format string, in which %s stands for the label value
-}
-
-// annotation returns an alert annotation template that queries and names the likely cause when the
-// alert fires. The template expands to nothing if no label value's count grew.
-func (c cause) annotation(s promql.Scope, w Duration) string {
-	if c.text == "" {
-		return ""
-	}
-	s = printfScope(s, metric.Bot, metric.Channel)
-	now := s.Count(c.count, w.window(), "", c.label)
-	more := now.Sub(s.Count(c.count, w.window(), day.window(), c.label).Or(promql.Number(0).Mul(now))).Where(">", 0).Top(1)
-	return "{{ with query (printf `" + mustPromQL(more) + "` $labels.bot $labels.channel) }}" + labelSentence(c.label, c.text) + "{{ end }}"
-}
-
-// printfScope returns a scope for a query that an annotation template uses as a backquoted printf
-// format. The format's arguments are the values of the given labels.
-func printfScope(s promql.Scope, args ...metric.Label) promql.Scope {
-	s.Target, s.BotChannel = slices.Clone(s.Target), nil
-	for i, matchers := range s.Target {
-		s.Target[i] = strings.NewReplacer("%", "%%", "`", `\x60`).Replace(matchers)
-	}
-	for i, l := range args {
-		s.BotChannel = append(s.BotChannel, fmt.Sprintf("%s=%%[%d]q", l.Name, i+1))
-	}
-	return s
-}
-
-// labelSentence returns a template for a sentence about a label of a query's first result. In
-// format, %s stands for the label value. The template expands to nothing if the label is empty, as
-// it is for LLM calls that do not report their model.
-func labelSentence(l metric.Label, format string) string {
-	return `{{ with . | first | label "` + l.Name + `" }} ` + fmt.Sprintf(format, "{{ . }}") + "{{ end }}"
-}
-
-// topicCause returns a cause that reports the topic with the largest increase in chats that had the
-// given outcome. It returns the zero value if the topics module was removed.
-func topicCause(outcome fmt.Stringer) cause {
-	for _, m := range catalog() {
-		if m.Name == "topics" {
-			labels := m.Defs[0].Labels
-			return cause{collectors.All(m.Defs[0]).Is(labels[3].Name, outcome), labels[2],
-				`Compared with yesterday, the number of such chats increased most for the topic "%s".`}
-		}
-	}
-	return cause{}
 }

@@ -10,6 +10,8 @@ import (
 	"text/template"
 	"time"
 
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 )
@@ -79,7 +81,7 @@ func TestSourceContainsNoMetricNameLiterals(t *testing.T) {
 // Every entry in the alert settings belongs to an existing alert, and every alert has a complete
 // summary, description and documentation.
 func TestEveryAlertIsComplete(t *testing.T) {
-	_, alerts, err := Rules(Defaults().withExampleBudget())
+	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
 	var settings, keys []string
 	names := map[string]bool{}
@@ -98,7 +100,12 @@ func TestEveryAlertIsComplete(t *testing.T) {
 		require.Contains(t, a.Summary, ": ", "the summary must have a colon after its subject or before the impact")
 		require.Regexp(t, `^[A-Z].*[.]$`, a.Meaning, a.Name)
 		for _, text := range []string{a.Summary, a.Description} {
-			read := expand(t, grafanaText(text), 12) // the text as a user would read it in a notification
+			var read string // the text as a user would read it in a notification
+			if a.Incident {
+				read = history{}.expandAnnotation(t, text, promql.Sample{Metric: labels.FromStrings("bot", "b", "channel", "web", "segment", "s", "tool", "a")})
+			} else {
+				read = expand(t, grafanaText(text), 12)
+			}
 			require.Regexp(t, `^\S+( \S+){7,}[.]$`, read, "%s needs a whole sentence", a.Name)
 			require.NotRegexp(t, `(?i)\b(todo|tbd|fixme|xxx)\b|%!|no value`, read, "%s is not finished", a.Name)
 		}
@@ -125,7 +132,7 @@ func TestReleasedRecordingRulesAreKept(t *testing.T) {
 
 // Users can only read a rule if it is short.
 func TestAlertsAreShortAndReadRawMetrics(t *testing.T) {
-	_, alerts, err := Rules(Defaults().withExampleBudget())
+	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
 	for _, a := range alerts {
 		require.LessOrEqual(t, len(a.expr), 800, a.Name)
@@ -184,7 +191,9 @@ func TestGrafanaProvisioningFileIsValid(t *testing.T) {
 	}
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
+	alerts = slices.DeleteFunc(alerts, func(a *Alert) bool { return a.Incident })
 	require.Equal(t, len(alerts), n)
+	require.NotContains(t, text, "ALERTS", "Grafana does not write this series")
 }
 
 // expand expands an annotation as Grafana does. Unknown fields and functions fail the test.
@@ -252,7 +261,7 @@ overrides:
 			require.Contains(t, a.expr, `"shop"`, "the rule must exclude this bot")
 		}
 	}
-	require.True(t, written["bot-handover-rate-high-last-week-bank"])
+	require.True(t, written["bot-handover-rate-high-3h-usual-bank"])
 	deleted := map[string]bool{}
 	for _, r := range grafanaProvisioning(cfg, alerts).DeleteRules {
 		require.False(t, written[r.UID], r.UID)
@@ -267,6 +276,8 @@ overrides:
 	_, alerts, err = Rules(Defaults())
 	require.NoError(t, err)
 	for _, a := range alerts {
-		require.Contains(t, strings.Fields(releasedUIDs), a.uid(), "add the UID to uids.txt, and never remove lines from that file")
+		if !a.Incident {
+			require.Contains(t, strings.Fields(releasedUIDs), a.uid(), "add the UID to uids.txt, and never remove lines from that file")
+		}
 	}
 }

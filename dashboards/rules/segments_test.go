@@ -57,7 +57,7 @@ func (s tenant) scrape(h *history, until time.Duration, rng *rand.Rand) {
 		var rates [2]float64
 		for i, outcome := range outcomes[:2] {
 			p := s.rates[outcome]
-			if broken, ok := s.brokenRates[outcome]; ok && at >= s.breaks {
+			if broken, ok := s.brokenRates[outcome]; ok && at > s.breaks {
 				p = broken
 			}
 			rates[i] = 1 / (1 + (1-p)/p*math.Exp(-logOdds-today[i]))
@@ -95,7 +95,7 @@ func (h history) segmentAlerts(t *testing.T, from, until time.Duration) map[stri
 	t.Helper()
 	found, start := map[string][]time.Duration{}, time.Unix(0, 0)
 	for _, a := range AlertRules(Defaults()) {
-		if a.Name != "BotSegmentUnhealthy" {
+		if a.Name != "BotSegmentUnhealthy" || a.Incident {
 			continue
 		}
 		step := max(15*time.Minute, time.Duration(a.Signal.window)/72)

@@ -24,7 +24,7 @@ func changeValue(v reflect.Value) {
 	case bool:
 		v.SetBool(!is)
 	case string:
-		v.SetString(map[string]string{warning: info, critical: warning, info: warning, "UTC": "Asia/Tokyo"}[is])
+		v.SetString(map[string]string{warning: info, critical: warning, info: warning, "UTC": "Asia/Tokyo", "auto": "low"}[is])
 	case int:
 		v.SetInt(int64(is) + 1)
 	case float64:
@@ -38,8 +38,9 @@ func changeValue(v reflect.Value) {
 	}
 }
 
-// Changing an alert's setting must change that alert's rules and no others. The exception is
-// "disabled", which also removes the alerts that fire under the same name.
+// Changing an alert's setting must change that alert's rules and no others. The exceptions are
+// "disabled", which also removes the alerts that fire under the same name, and the two keys of
+// BotHandoverRateHigh, which TestTunedAlertsKeepTheirRules covers.
 func TestEverySettingHasItsEffect(t *testing.T) {
 	list := alertSpecs()
 	written := func(cfg Config, name string) map[string]string {
@@ -63,6 +64,9 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 			s.MuteDays = []Date{{Month: 4, Day: 6}} // the time zone only affects muted days
 			defaults, before.Alerts[name] = s, s
 		}
+		if name == "BotHandoverRateAboveLastWeek" { // this rule does not exist by default
+			before.Alerts.set("BotHandoverRateHigh", "Sensitivity", sensitivityOff)
+		}
 		was := written(before, name)
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(defaults)) {
 			if f.Anonymous || f.Tag.Get("deprecated") != "" {
@@ -74,6 +78,9 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 			cfg.Alerts[name] = settingsIn(s)
 			is := written(cfg, name)
 			for _, r := range list {
+				if name == "BotHandoverRateHigh" && r.name == name {
+					continue
+				}
 				same := is[r.key] == was[r.key]
 				assert.Equal(t, r.key != name && !(f.Name == "Disabled" && r.name == name), same, "%s.%s and the rules of %s", name, f.Tag.Get("yaml"), r.key)
 			}
@@ -146,6 +153,9 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	require.NoError(t, err)
 	labelSet := map[string]string{"job": "j", "bot": "a & b", "channel": "#1", "instance": "i", "segment": "s"}
 	for _, a := range alerts {
+		if a.Incident {
+			continue
+		}
 		r, g := a.prometheusRule(cfg), a.grafanaRule(cfg)
 		require.Equal(t, r.Expr, g.Data[0].Model["expr"])
 		require.Equal(t, r.Labels, g.Labels)
@@ -175,7 +185,7 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	files, err := Generate(Defaults())
 	require.NoError(t, err)
-	_, alerts, err := Rules(Defaults().withExampleBudget())
+	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
 	byKey := map[string][]*Alert{}
 	for _, a := range alerts {

@@ -20,6 +20,10 @@ rules:
     # Users ask for a human agent in a high percentage of chats.
     # Fires as warning if the chat handover rate in the last 1h is above 30%. That period must have at least 50 chats.
     # Fires as warning if the chat handover rate in the last 1d is above 30%. That period must have at least 50 chats. The alert resolves early if the rate in the last 6h is no longer above the threshold.
+    # Fires as warning if the chat handover rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected chats.
+    # Fires as warning if the chat handover rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected chats.
+    # Fires as warning if the chat handover rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected chats. The rule skips a bot with at least 2000 chats in that time.
+    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
     BotHandoverRateHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -27,8 +31,9 @@ rules:
       windows: [1h, 1d] # Time windows to evaluate. Each window gets its own rule.
       above: 0.3 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 50 # Minimum sample size in the window, such as the number of chats or calls.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # Users ask for a human agent in a much higher percentage of chats than in the previous week.
-    # Fires as warning if the chat handover rate in the last 6h is unusually high. The threshold is 1.5 times the rate of the previous week, plus 5 percentage points. Each period must have at least 200 chats.
+    # Fires as warning if the sensitivity of BotHandoverRateHigh is off and the chat handover rate in the last 6h is unusually high. The threshold is 1.5 times the rate of the previous week, plus 5 percentage points. Each period must have at least 200 chats.
     BotHandoverRateAboveLastWeek:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -42,7 +47,7 @@ rules:
     BotHandoverFell:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
-      for: 5m # How long the condition must be true before the alert fires.
+      for: 15m # How long the condition must be true before the alert fires.
       window: 2h # Time window to evaluate.
       factor: 0.33 # Threshold, as a fraction of yesterday's and last week's rates.
       min_count: 20 # Minimum number of chats with a handover request, both yesterday and expected today.
@@ -51,7 +56,7 @@ rules:
     BotHandoverWaitLong:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
-      for: 10m # How long the condition must be true before the alert fires.
+      for: 20m # How long the condition must be true before the alert fires.
       window: 1h # Time window to evaluate.
       quantile: 0.75 # Quantile to check, such as 0.9 for the 90th percentile (p90).
       above: 5m # Threshold for the quantile, as a duration.
@@ -98,6 +103,10 @@ rules:
       min_count: 30 # Minimum number of observations in the window.
     # A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
     # Fires as warning if the fallback rate in the last 1h is above 20%. That period must have at least 100 bot messages.
+    # Fires as warning if the fallback rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected bot messages.
+    # Fires as warning if the fallback rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected bot messages.
+    # Fires as warning if the fallback rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected bot messages. The rule skips a bot with at least 2000 bot messages in that time.
+    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
     BotFallbackRateHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -105,8 +114,13 @@ rules:
       windows: [1h] # Time windows to evaluate. Each window gets its own rule.
       above: 0.2 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 100 # Minimum sample size in the window, such as the number of chats or calls.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.
     # Fires as warning if the abandonment rate in the last 6h is above 30%. That period must have at least 60 engaged chats. The alert resolves early if the rate in the last 90m is no longer above the threshold.
+    # Fires as warning if the abandonment rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected engaged chats.
+    # Fires as warning if the abandonment rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected engaged chats.
+    # Fires as warning if the abandonment rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected engaged chats. The rule skips a bot with at least 2000 engaged chats in that time.
+    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
     BotChatsAbandoned:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -114,19 +128,30 @@ rules:
       windows: [6h] # Time windows to evaluate. Each window gets its own rule.
       above: 0.3 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 60 # Minimum sample size in the window, such as the number of chats or calls.
-    # One segment (a customer, plan or region) has far more handovers or abandoned chats than usual. The alert compares the segment's escalation rate and abandonment rate with its own earlier rates.
-    # Fires as warning if a segment's escalation or abandonment rate among its n engaged chats in the last 1h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
-    # Fires as warning if a segment's escalation or abandonment rate among its n engaged chats in the last 12h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
-    # Fires as warning if a segment's escalation or abandonment rate among its n engaged chats in the last 3d is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 3d ago, with 3 affected chats added.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
+    # One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.
+    # Fires as warning if k / (c + 25) is above its usual value × (2.5 + 80/k), where k is the number of a segment's escalated chats in the last 30m, and c the number of its contained chats. The same applies to abandoned chats. There must be at least 20 affected chats, and a usual value below 0.05 counts as 0.05.
+    # Fires as warning if k / (c + 25) is above its usual value × (2.5 + 80/k), where k is the number of a segment's escalated chats in the last 2h, and c the number of its contained chats. The same applies to abandoned chats. There must be at least 20 affected chats, and a usual value below 0.05 counts as 0.05.
+    # Fires as warning if k / (c + 25) is above its usual value × (2.5 + 80/k), where k is the number of a segment's escalated chats in the last 8h, and c the number of its contained chats. The same applies to abandoned chats. There must be at least 20 affected chats, and a usual value below 0.05 counts as 0.05.
+    # Fires as warning if k / (c + 25) is above its usual value × (2.2 + 80/k), where k is the number of a segment's escalated chats in the last 3d, and c the number of its contained chats. The same applies to abandoned chats. There must be at least 20 affected chats, and a usual value below 0.05 counts as 0.05.
+    # Fires as warning if any other rule of this alert fires. It then keeps firing until the last 1d had at most 2 times as many affected chats as the same period last week.
+    # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 1h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
+    # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 12h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
+    # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 3d is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 3d ago, with 3 affected chats added.
     BotSegmentUnhealthy:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 15m # How long the condition must be true before the alert fires.
-      windows: [1h, 12h, 3d] # Time windows to evaluate. Longer windows cover the segments with fewer chats.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
+      windows: [1h, 12h, 3d] # Time windows to evaluate if sensitivity is off. Longer windows cover the segments with fewer chats.
       margin: 0.15 # Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%.
       min_count: 9 # Minimum number of affected chats. A higher value raises the threshold for small samples.
     # A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
     # Fires as warning if the negative feedback rate in the last 1d is above 40%. That period must have at least 100 feedback ratings. The alert resolves early if the rate in the last 6h is no longer above the threshold.
+    # Fires as warning if the negative feedback rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected feedback ratings.
+    # Fires as warning if the negative feedback rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected feedback ratings.
+    # Fires as warning if the negative feedback rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected feedback ratings. The rule skips a bot with at least 2000 feedback ratings in that time.
+    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
     BotNegativeFeedbackHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -134,6 +159,7 @@ rules:
       windows: [1d] # Time windows to evaluate. Each window gets its own rule.
       above: 0.4 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 100 # Minimum sample size in the window, such as the number of chats or calls.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # The average rating in customer satisfaction (CSAT) surveys is low.
     # Fires as warning if the average CSAT rating in the last 7d is below 3.5. That period must have at least 50 ratings.
     BotCSATLow:
@@ -143,15 +169,20 @@ rules:
       window: 7d # Time window to evaluate.
       below: 3.5 # Threshold for the average rating, from 1 to 5.
       min_count: 50 # Minimum number of CSAT ratings in the window.
-    # The average rating in customer satisfaction (CSAT) surveys is lower than in the previous period.
-    # Fires as warning if the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before. Each period must have at least 200 ratings.
+    # The average rating in customer satisfaction (CSAT) surveys is lower than usual.
+    # Fires as warning if the average of the n CSAT ratings in the last 30m is more than √(0.11 + 36/n) points below its usual value.
+    # Fires as warning if the average of the n CSAT ratings in the last 3h is more than √(0.11 + 28/n) points below its usual value.
+    # Fires as warning if the average of the n CSAT ratings in the last 1d is more than √(0.04 + 23/n) points below its usual value. The rule skips a bot with at least 2000 ratings in that time.
+    # Fires as warning if any other rule of this alert fires. It then keeps firing until the average in the last 3h is at most 0.2 points below last week's.
+    # Fires as warning if the sensitivity of BotCSATDropped is off and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before. Each period must have at least 200 ratings.
     BotCSATDropped:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 1h # How long the condition must be true before the alert fires.
-      window: 7d # Time window to evaluate.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
+      window: 7d # Time window to evaluate if sensitivity is off.
       before: 2 # Deprecated since 0.2.0 and has no effect. The alert always compares with the previous window.
-      points: 0.4 # Threshold for the drop, in points on the scale from 1 to 5.
+      points: 0.4 # Threshold for the drop if sensitivity is off, in points on the scale from 1 to 5.
       min_count: 200 # Minimum number of CSAT ratings in each of the two periods.
     # Users answer a much lower percentage of satisfaction surveys than before. The survey may be broken.
     # Fires as warning if the survey response rate in the last 1d is below 50% of the rate in the 7d before. At least 100 surveys must have been shown in each period.
@@ -187,6 +218,10 @@ rules:
     # A high percentage of the bot's LLM calls fail.
     # Fires as warning if the LLM error rate in the last 15m is above 10%. That period must have at least 50 LLM calls.
     # Fires as warning if the LLM error rate in the last 6h is above 10%. That period must have at least 50 LLM calls. The alert resolves early if the rate in the last 90m is no longer above the threshold.
+    # Fires as warning if the LLM error rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected LLM calls.
+    # Fires as warning if the LLM error rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected LLM calls. The rule resolves early after an hour with more than 30 calls and an error rate below 4%.
+    # Fires as warning if the LLM error rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected LLM calls. The rule skips a bot with at least 500 LLM calls in that time.
+    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
     BotModelErrorsHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -194,6 +229,7 @@ rules:
       windows: [15m, 6h] # Time windows to evaluate. Each window gets its own rule.
       above: 0.1 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 50 # Minimum sample size in the window, such as the number of chats or calls.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # LLM calls cost far more than they did a week ago.
     # Fires as warning if the LLM cost in the last 1d is unusually high. The threshold is 2 times the usual cost, plus 5 units of the currency. The period must have at least 100 LLM calls. The usual cost is the cost in the same period last week. If the current chats would have cost more at last week's cost per chat, that amount is used instead.
     BotModelCostHigh:
@@ -207,6 +243,10 @@ rules:
       min_count: 100 # Minimum number of LLM calls in the window.
     # A high percentage of the calls to one tool fail.
     # Fires as warning if the tool error rate in the last 1h is above 20%. That period must have at least 40 calls to the tool.
+    # Fires as warning if the tool error rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected calls to the tool.
+    # Fires as warning if the tool error rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected calls to the tool. The rule resolves early after an hour with more than 30 calls and an error rate below 4%.
+    # Fires as warning if the tool error rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected calls to the tool. The rule skips a bot with at least 500 calls to the tool in that time.
+    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
     BotToolErrorsHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -214,6 +254,7 @@ rules:
       windows: [1h] # Time windows to evaluate. Each window gets its own rule.
       above: 0.2 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 40 # Minimum sample size in the window, such as the number of chats or calls.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # Guardrails (the bot's safety checks) block a much higher percentage of messages than in the previous week.
     # Fires as warning if the guardrail block rate in the last 1h is unusually high. The threshold is 2 times the rate of the previous week, plus 5 percentage points. Each period must have at least 100 guardrail checks.
     BotBlocksAboveLastWeek:
@@ -224,15 +265,17 @@ rules:
       factor: 2 # Threshold, as a multiple of the previous week's rate.
       points: 0.05 # Margin added to the threshold, from 0 to 1 (0.05 means 5 percentage points).
       min_count: 100 # Minimum sample size, both in the window and in the previous week.
-    # An evaluator (a person or program that scores the bot's responses) gives lower scores than in the previous period.
-    # Fires as warning if the average score in the last 1d is more than 0.1 lower than in the 7d before. Each period must have at least 50 scores.
+    # An evaluator (a person or program that scores the bot's responses) gives clearly different scores than in the previous period.
+    # Fires as warning if the average of the n scores in the last 1d is more than √(0.01 + 3.5/n) above or below the average in the 7d before. Each period must have at least 50 scores.
+    # Fires as warning if the sensitivity of BotEvaluationScoreDropped is off and the average score in the last 1d is more than 0.1 lower than in the 7d before. Each period must have at least 50 scores.
     BotEvaluationScoreDropped:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 1h # How long the condition must be true before the alert fires.
+      sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
       window: 1d # Time window to evaluate.
       before: 7d # Length of the previous period, which the window is compared with.
-      points: 0.1 # Threshold for the drop in the average score, from 0 to 1.
+      points: 0.1 # Threshold for the change in the average score, from 0 to 1.
       min_count: 50 # Minimum number of scores in each of the two periods.
     # Events reach the NATS stream long after they happen, so the KPIs are out of date.
     # Fires as warning if the p90 event delay in the last 15m is above 15m. That period must have at least 20 events.

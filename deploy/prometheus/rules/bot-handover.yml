@@ -49,25 +49,100 @@ groups:
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 30%).'
       - alert: BotHandoverRateHigh
         expr: |-
-          sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-          / sum by (job, bot, channel) (increase(bot_chats_started_total[6h]))
-          > 1.5 * sum by (job, bot, channel) (increase(bot_handover_chats_total[7d] offset 6h))
-          / sum by (job, bot, channel) (increase(bot_chats_started_total[7d] offset 6h)) + 0.05
-          unless 9 * sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-          < sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-          and sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) >= 200
-          and sum by (job, bot, channel) (increase(bot_chats_started_total[7d] offset 6h)) >= 200
-        for: 30m
+          sum by (job, bot, channel) (increase(bot_handover_chats_total[30m]))
+          / sum by (job, bot, channel) (increase(bot_chats_started_total[30m]))
+          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[2h:5m])) + 3.8)
+          / (sum by (job, bot, channel) (increase(bot_chats_started_total[2h:5m])) + 20)
+          and group by (job, bot, channel) (bot_chats_started_total offset 150m))[150m:30m] offset 166h)
+          or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
+          * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[30m])) >= 5))
+        for: 1m
+        keep_firing_for: 10m
+        labels:
+          baseline: usual
+          module: handover
+          severity: warning
+          window: 30m
+        annotations:
+          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          description: |-
+            In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m]))
+            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m] offset 1d))
+            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
+      - alert: BotHandoverRateHigh
+        expr: |-
+          sum by (job, bot, channel) (increase(bot_handover_chats_total[3h]))
+          / sum by (job, bot, channel) (increase(bot_chats_started_total[3h]))
+          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[6h:15m])) + 3.8)
+          / (sum by (job, bot, channel) (increase(bot_chats_started_total[6h:15m])) + 20)
+          and group by (job, bot, channel) (bot_chats_started_total offset 9h))[5h:1h] offset 164h)
+          or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
+          * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[3h])) >= 5))
+        for: 1m
+        keep_firing_for: 1h
+        labels:
+          baseline: usual
+          module: handover
+          severity: warning
+          window: 3h
+        annotations:
+          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          description: |-
+            In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))
+            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d))
+            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
+      - alert: BotHandoverRateHigh
+        expr: |-
+          sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
+          / (sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) < 2000)
+          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[2d:2h])) + 3.8)
+          / (sum by (job, bot, channel) (increase(bot_chats_started_total[2d:2h])) + 20)
+          and group by (job, bot, channel) (bot_chats_started_total offset 3d))[30h:6h] offset 6d)
+          or 0.19 * group by (job, bot, channel) (bot_chats_started_total offset 1d), 0.03)
+          * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[1d])) >= 5))
+        for: 1m
+        keep_firing_for: 4h
+        labels:
+          baseline: usual
+          module: handover
+          severity: warning
+          window: 1d
+        annotations:
+          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          description: |-
+            In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d]))
+            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d] offset 1d))
+            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
+      - alert: BotHandoverRateHigh
+        expr: |-
+          group by (job, bot, channel) (ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",window!="now"})
+          or group by (job, bot, channel) (ALERTS{alertname="BotHandoverRateHigh",window="now"})
+          and sum by (job, bot, channel) (increase(bot_handover_chats_total[3h]))
+          / sum by (job, bot, channel) (increase(bot_chats_started_total[3h]))
+          > 1.3 * clamp_min(sum by (job, bot, channel) (increase(bot_handover_chats_total[6h] offset 165h))
+          / sum by (job, bot, channel) (increase(bot_chats_started_total[6h] offset 165h)), 0.03)
         keep_firing_for: 10m
         labels:
           module: handover
           severity: warning
-          window: last week
+          window: now
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent. The threshold is 1.5 times the rate of the previous week, plus 5 percentage points. To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          description: |-
+            Users ask for a human agent in a high percentage of chats.{{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))
+            / (sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))
+            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d))
+            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 1.5 times the rate of the previous week.'
+          summary: |-
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotHandoverRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))
+            / (sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
       - alert: BotHandoverFell
         expr: |-
           sum by (job, bot, channel) (increase(bot_handover_chats_total[2h]))
@@ -79,7 +154,7 @@ groups:
           / sum by (job, bot, channel) (increase(bot_chats_started_total[2h] offset 7d))
           * sum by (job, bot, channel) (increase(bot_chats_started_total[2h])))
           and sum by (job, bot, channel) (increase(bot_handover_chats_total[2h] offset 1d)) >= 20
-        for: 5m
+        for: 15m
         keep_firing_for: 10m
         labels:
           module: handover
@@ -93,7 +168,7 @@ groups:
         expr: |-
           histogram_quantile(0.75, sum by (job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
           and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
-        for: 10m
+        for: 20m
         keep_firing_for: 10m
         labels:
           module: handover

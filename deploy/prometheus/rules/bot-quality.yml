@@ -7,12 +7,12 @@ groups:
         expr: |-
           sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
           / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
-          > 2 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d] offset 1h))
-          / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d] offset 1h)) + 0.05
+          > 2 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+          / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
           unless 12 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
           < sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
           and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100
-          and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d] offset 1h)) >= 100
+          and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -28,10 +28,11 @@ groups:
         expr: |-
           sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
           / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-          < sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d] offset 1d))
-          / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d] offset 1d)) - 0.1
-          and sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50
-          and sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d] offset 1d)) >= 50
+          and abs(sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
+          / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
+          - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
+          / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50))
+          > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
         for: 1h
         keep_firing_for: 10m
         labels:
@@ -39,6 +40,6 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} got worse, or the evaluator now scores them differently.
+          description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} fell to {{ $value | printf "%.2f" }}, a drop of more than 0.1.'
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} changed by more than 0.1, to {{ $value | printf "%.2f" }}.'

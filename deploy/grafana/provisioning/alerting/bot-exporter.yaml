@@ -150,8 +150,8 @@ groups:
           severity: warning
           window: 1d
         isPaused: false
-      - uid: bot-handover-rate-high-last-week
-        title: BotHandoverRateHigh last week
+      - uid: bot-handover-rate-high-30m-usual
+        title: BotHandoverRateHigh 30m usual
         condition: C
         data:
           - refId: A
@@ -164,14 +164,13 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[6h]))
-                > 1.5 * sum by (job, bot, channel) (increase(bot_handover_chats_total[7d] offset 6h))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[7d] offset 6h)) + 0.05
-                unless 9 * sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                < sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) >= 200
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[7d] offset 6h)) >= 200
+                sum by (job, bot, channel) (increase(bot_handover_chats_total[30m]))
+                / sum by (job, bot, channel) (increase(bot_chats_started_total[30m]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[2h:5m])) + 3.8)
+                / (sum by (job, bot, channel) (increase(bot_chats_started_total[2h:5m])) + 20)
+                and group by (job, bot, channel) (bot_chats_started_total offset 150m))[150m:30m] offset 166h)
+                or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
+                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[30m])) >= 5))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -209,20 +208,169 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 30m
+        for: 1m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "37"
+          __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 6 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent. The threshold is 1.5 times the rate of the previous week, plus 5 percentage points.
+          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, more than 1.5 times the rate of the previous week.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
         labels:
+          baseline: usual
           module: handover
           severity: warning
-          window: last week
+          window: 30m
+        isPaused: false
+      - uid: bot-handover-rate-high-3h-usual
+        title: BotHandoverRateHigh 3h usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_handover_chats_total[3h]))
+                / sum by (job, bot, channel) (increase(bot_chats_started_total[3h]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[6h:15m])) + 3.8)
+                / (sum by (job, bot, channel) (increase(bot_chats_started_total[6h:15m])) + 20)
+                and group by (job, bot, channel) (bot_chats_started_total offset 9h))[5h:1h] offset 164h)
+                or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
+                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[3h])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
+        annotations:
+          __dashboardUid__: bot-handover
+          __panelId__: "36"
+          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
+        labels:
+          baseline: usual
+          module: handover
+          severity: warning
+          window: 3h
+        isPaused: false
+      - uid: bot-handover-rate-high-1d-usual
+        title: BotHandoverRateHigh 1d usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
+                / (sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) < 2000)
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[2d:2h])) + 3.8)
+                / (sum by (job, bot, channel) (increase(bot_chats_started_total[2d:2h])) + 20)
+                and group by (job, bot, channel) (bot_chats_started_total offset 3d))[30h:6h] offset 6d)
+                or 0.19 * group by (job, bot, channel) (bot_chats_started_total offset 1d), 0.03)
+                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[1d])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 4h
+        missing_series_evals_to_resolve: 240
+        annotations:
+          __dashboardUid__: bot-handover
+          __panelId__: "36"
+          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
+        labels:
+          baseline: usual
+          module: handover
+          severity: warning
+          window: 1d
         isPaused: false
       - uid: bot-handover-fell
         title: BotHandoverFell
@@ -284,7 +432,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 5m
+        for: 15m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -351,7 +499,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 10m
+        for: 20m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
@@ -863,6 +1011,228 @@ groups:
           severity: warning
           window: 1h
         isPaused: false
+      - uid: bot-fallback-rate-high-30m-usual
+        title: BotFallbackRateHigh 30m usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_fallbacks_total[30m]))
+                / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[30m]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[2h:5m])) + 2.6)
+                / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[2h:5m])) + 20)
+                and group by (job, bot, channel) (bot_messages_total offset 150m))[150m:30m] offset 166h)
+                or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
+                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[30m])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-chats
+          __panelId__: "44"
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
+        labels:
+          baseline: usual
+          module: chats
+          severity: warning
+          window: 30m
+        isPaused: false
+      - uid: bot-fallback-rate-high-3h-usual
+        title: BotFallbackRateHigh 3h usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_fallbacks_total[3h]))
+                / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[3h]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[6h:15m])) + 2.6)
+                / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[6h:15m])) + 20)
+                and group by (job, bot, channel) (bot_messages_total offset 9h))[5h:1h] offset 164h)
+                or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
+                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[3h])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
+        annotations:
+          __dashboardUid__: bot-chats
+          __panelId__: "44"
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
+        labels:
+          baseline: usual
+          module: chats
+          severity: warning
+          window: 3h
+        isPaused: false
+      - uid: bot-fallback-rate-high-1d-usual
+        title: BotFallbackRateHigh 1d usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_fallbacks_total[1d]))
+                / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1d])) < 2000)
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[2d:2h])) + 2.6)
+                / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[2d:2h])) + 20)
+                and group by (job, bot, channel) (bot_messages_total offset 3d))[30h:6h] offset 6d)
+                or 0.13 * group by (job, bot, channel) (bot_messages_total offset 1d), 0.03)
+                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[1d])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 4h
+        missing_series_evals_to_resolve: 240
+        annotations:
+          __dashboardUid__: bot-chats
+          __panelId__: "44"
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
+        labels:
+          baseline: usual
+          module: chats
+          severity: warning
+          window: 1d
+        isPaused: false
       - uid: bot-chats-abandoned-6h
         title: BotChatsAbandoned 6h
         condition: C
@@ -935,13 +1305,235 @@ groups:
           severity: warning
           window: 6h
         isPaused: false
+      - uid: bot-chats-abandoned-30m-usual
+        title: BotChatsAbandoned 30m usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m]))
+                / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[30m]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[2h:5m])) + 3.8)
+                / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2h:5m])) + 20)
+                and group by (job, bot, channel) (bot_chats_outcome_total offset 150m))[150m:30m] offset 166h)
+                or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
+                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-chats
+          __panelId__: "45"
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
+        labels:
+          baseline: usual
+          module: chats
+          severity: warning
+          window: 30m
+        isPaused: false
+      - uid: bot-chats-abandoned-3h-usual
+        title: BotChatsAbandoned 3h usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h]))
+                / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[3h]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h:15m])) + 3.8)
+                / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h:15m])) + 20)
+                and group by (job, bot, channel) (bot_chats_outcome_total offset 9h))[5h:1h] offset 164h)
+                or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
+                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
+        annotations:
+          __dashboardUid__: bot-chats
+          __panelId__: "45"
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
+        labels:
+          baseline: usual
+          module: chats
+          severity: warning
+          window: 3h
+        isPaused: false
+      - uid: bot-chats-abandoned-1d-usual
+        title: BotChatsAbandoned 1d usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d]))
+                / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[1d])) < 2000)
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[2d:2h])) + 3.8)
+                / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2d:2h])) + 20)
+                and group by (job, bot, channel) (bot_chats_outcome_total offset 3d))[30h:6h] offset 6d)
+                or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total offset 1d), 0.03)
+                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 4h
+        missing_series_evals_to_resolve: 240
+        annotations:
+          __dashboardUid__: bot-chats
+          __panelId__: "45"
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
+        labels:
+          baseline: usual
+          module: chats
+          severity: warning
+          window: 1d
+        isPaused: false
   - orgId: 1
     name: bot-segments
     folder: Virtual assistant
     interval: 1m
     rules:
-      - uid: bot-segment-unhealthy-1h
-        title: BotSegmentUnhealthy 1h
+      - uid: bot-segment-unhealthy-30m-usual
+        title: BotSegmentUnhealthy 30m usual
         condition: C
         data:
           - refId: A
@@ -954,12 +1546,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[1h]))
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h]))
-                > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
-                or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
-                + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))) ^ 2
+                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[30m]))
+                > clamp_min((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d)
+                or 0 * bot_segment_chats_total) + 3)
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d)), 0.05)
+                * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[30m])) + 25)
+                * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[30m])) >= 20))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -997,23 +1589,24 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 15m
+        for: 1m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-segments
           __panelId__: "5"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
-          description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the engaged chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
+          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last hour.'
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 30 minutes, which is unusually many.'
         labels:
+          baseline: usual
           module: segments
           severity: warning
-          window: 1h
+          window: 30m
         isPaused: false
-      - uid: bot-segment-unhealthy-12h
-        title: BotSegmentUnhealthy 12h
+      - uid: bot-segment-unhealthy-2h-usual
+        title: BotSegmentUnhealthy 2h usual
         condition: C
         data:
           - refId: A
@@ -1026,12 +1619,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[12h]))
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h]))
-                > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d)
-                or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d)))
-                + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])))) ^ 2
+                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[2h]))
+                > clamp_min((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d)
+                or 0 * bot_segment_chats_total) + 3)
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d)), 0.05)
+                * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[2h])) + 25)
+                * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[2h])) >= 20))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1069,23 +1662,24 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 15m
+        for: 1m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-segments
           __panelId__: "5"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
-          description: In the last 12 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the engaged chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
+          description: In the last 2 hours, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 12 hours.'
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 2 hours, which is unusually many.'
         labels:
+          baseline: usual
           module: segments
           severity: warning
-          window: 12h
+          window: 2h
         isPaused: false
-      - uid: bot-segment-unhealthy-3d
-        title: BotSegmentUnhealthy 3d
+      - uid: bot-segment-unhealthy-8h-usual
+        title: BotSegmentUnhealthy 8h usual
         condition: C
         data:
           - refId: A
@@ -1098,12 +1692,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[3d]))
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d]))
-                > (sqrt((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 3d)
-                or 0 * bot_segment_chats_total{outcome=~"escalated|abandoned"}) + 3)
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 3d)))
-                + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])))) ^ 2
+                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8h]))
+                > clamp_min((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d)
+                or 0 * bot_segment_chats_total) + 3)
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d)), 0.05)
+                * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[8h])) + 25)
+                * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8h])) >= 20))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1141,17 +1735,91 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 15m
+        for: 1m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-segments
           __panelId__: "5"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
-          description: In the last 3 days, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the engaged chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
+          description: In the last 8 hours, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 days.'
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 8 hours, which is unusually many.'
         labels:
+          baseline: usual
+          module: segments
+          severity: warning
+          window: 8h
+        isPaused: false
+      - uid: bot-segment-unhealthy-3d-usual
+        title: BotSegmentUnhealthy 3d usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[3d]))
+                > clamp_min((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 3d)
+                or 0 * bot_segment_chats_total) + 3)
+                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 3d)), 0.05)
+                * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[3d])) + 25)
+                * (2.2 + 80 / (sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[3d])) >= 20))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-segments
+          __panelId__: "5"
+          dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
+          description: In the last 3 days, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 3 days, which is unusually many.'
+        labels:
+          baseline: usual
           module: segments
           severity: warning
           window: 3d
@@ -1233,6 +1901,228 @@ groups:
           severity: warning
           window: 1d
         isPaused: false
+      - uid: bot-negative-feedback-high-30m-usual
+        title: BotNegativeFeedbackHigh 30m usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[30m]))
+                / sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[30m]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[2h:5m])) + 5)
+                / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[2h:5m])) + 20)
+                and group by (job, bot, channel) (bot_feedback_total offset 150m))[150m:30m] offset 166h)
+                or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
+                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[30m])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-feedback
+          __panelId__: "24"
+          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
+        labels:
+          baseline: usual
+          module: feedback
+          severity: warning
+          window: 30m
+        isPaused: false
+      - uid: bot-negative-feedback-high-3h-usual
+        title: BotNegativeFeedbackHigh 3h usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[3h]))
+                / sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[3h]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[6h:15m])) + 5)
+                / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[6h:15m])) + 20)
+                and group by (job, bot, channel) (bot_feedback_total offset 9h))[5h:1h] offset 164h)
+                or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
+                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[3h])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
+        annotations:
+          __dashboardUid__: bot-feedback
+          __panelId__: "24"
+          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
+        labels:
+          baseline: usual
+          module: feedback
+          severity: warning
+          window: 3h
+        isPaused: false
+      - uid: bot-negative-feedback-high-1d-usual
+        title: BotNegativeFeedbackHigh 1d usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[1d]))
+                / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[1d])) < 2000)
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[2d:2h])) + 5)
+                / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[2d:2h])) + 20)
+                and group by (job, bot, channel) (bot_feedback_total offset 3d))[30h:6h] offset 6d)
+                or 0.25 * group by (job, bot, channel) (bot_feedback_total offset 1d), 0.03)
+                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[1d])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 4h
+        missing_series_evals_to_resolve: 240
+        annotations:
+          __dashboardUid__: bot-feedback
+          __panelId__: "24"
+          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
+        labels:
+          baseline: usual
+          module: feedback
+          severity: warning
+          window: 1d
+        isPaused: false
   - orgId: 1
     name: bot-satisfaction
     folder: Virtual assistant
@@ -1252,9 +2142,9 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (delta(bot_csat_points[7d]))
-                / sum by (job, bot, channel) (delta(bot_csat_votes[7d])) < 3.5
-                and sum by (job, bot, channel) (delta(bot_csat_votes[7d])) >= 50
+                sum by (job, bot, channel) (increase(bot_csat_score_sum[7d]))
+                / sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) < 3.5
+                and sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1306,8 +2196,8 @@ groups:
           module: satisfaction
           severity: warning
         isPaused: false
-      - uid: bot-csat-dropped
-        title: BotCSATDropped
+      - uid: bot-csat-dropped-30m-usual
+        title: BotCSATDropped 30m usual
         condition: C
         data:
           - refId: A
@@ -1320,12 +2210,15 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (delta(bot_csat_points[7d] offset 7d))
-                / sum by (job, bot, channel) (delta(bot_csat_votes[7d] offset 7d))
-                - sum by (job, bot, channel) (delta(bot_csat_points[7d]))
-                / sum by (job, bot, channel) (delta(bot_csat_votes[7d])) > 0.4
-                and sum by (job, bot, channel) (delta(bot_csat_votes[7d])) >= 200
-                and sum by (job, bot, channel) (delta(bot_csat_votes[7d] offset 7d)) >= 200
+                sum by (job, bot, channel) (increase(bot_csat_score_sum[30m]))
+                / sum by (job, bot, channel) (increase(bot_csat_score_count[30m]))
+                < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[2h:5m])) + 76)
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[2h:5m])) + 20)
+                and group by (job, bot, channel) (bot_csat_score_count offset 150m))[150m:30m] offset 166h)
+                or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
+                or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
+                - sqrt(0.11 + 36 / (sum by (job, bot, channel) (increase(bot_csat_score_count[30m])) >= 5))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1363,19 +2256,173 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1h
+        for: 1m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-satisfaction
           __panelId__: "20"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ .Labels.bot }} on {{ .Labels.channel }} was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points lower than in the previous 7 days. Ratings range from 1 to 5.
+          description: In the last 30 minutes, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating fell by {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points (threshold 0.4).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} in the last 30 minutes, which is unusually low.'
         labels:
+          baseline: usual
           module: satisfaction
           severity: warning
+          window: 30m
+        isPaused: false
+      - uid: bot-csat-dropped-3h-usual
+        title: BotCSATDropped 3h usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_csat_score_sum[3h]))
+                / sum by (job, bot, channel) (increase(bot_csat_score_count[3h]))
+                < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[6h:15m])) + 76)
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[6h:15m])) + 20)
+                and group by (job, bot, channel) (bot_csat_score_count offset 9h))[5h:1h] offset 164h)
+                or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
+                or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
+                - sqrt(0.11 + 28 / (sum by (job, bot, channel) (increase(bot_csat_score_count[3h])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
+        annotations:
+          __dashboardUid__: bot-satisfaction
+          __panelId__: "20"
+          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 3 hours, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} in the last 3 hours, which is unusually low.'
+        labels:
+          baseline: usual
+          module: satisfaction
+          severity: warning
+          window: 3h
+        isPaused: false
+      - uid: bot-csat-dropped-1d-usual
+        title: BotCSATDropped 1d usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_csat_score_sum[1d]))
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d])) < 2000)
+                < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[2d:2h])) + 76)
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[2d:2h])) + 20)
+                and group by (job, bot, channel) (bot_csat_score_count offset 3d))[30h:6h] offset 6d)
+                or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
+                or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
+                - sqrt(0.04 + 23 / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 4h
+        missing_series_evals_to_resolve: 240
+        annotations:
+          __dashboardUid__: bot-satisfaction
+          __panelId__: "20"
+          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} in the last day, which is unusually low.'
+        labels:
+          baseline: usual
+          module: satisfaction
+          severity: warning
+          window: 1d
         isPaused: false
       - uid: bot-csat-response-collapsed
         title: BotCSATResponseCollapsed
@@ -1393,10 +2440,10 @@ groups:
               expr: |-
                 sum by (job, bot, channel) (increase(bot_csat_score_count[1d]))
                 / sum by (job, bot, channel) (increase(bot_csat_offered_total[1d]))
-                < 0.5 * sum by (job, bot, channel) (increase(bot_csat_score_count[7d] offset 1d))
-                / sum by (job, bot, channel) (increase(bot_csat_offered_total[7d] offset 1d))
+                < 0.5 * sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
+                / sum by (job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
                 and sum by (job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
-                and sum by (job, bot, channel) (increase(bot_csat_offered_total[7d] offset 1d)) >= 100
+                and sum by (job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1887,6 +2934,230 @@ groups:
           severity: warning
           window: 6h
         isPaused: false
+      - uid: bot-model-errors-high-30m-usual
+        title: BotModelErrorsHigh 30m usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[30m]))
+                / sum by (job, bot, channel) (increase(bot_llm_calls_total[30m]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[2h:5m])) + 1.4)
+                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[2h:5m])) + 20)
+                and group by (job, bot, channel) (bot_llm_calls_total offset 150m))[150m:30m] offset 166h)
+                or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
+                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[30m])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-llm
+          __panelId__: "35"
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
+        labels:
+          baseline: usual
+          module: llm
+          severity: warning
+          window: 30m
+        isPaused: false
+      - uid: bot-model-errors-high-3h-usual
+        title: BotModelErrorsHigh 3h usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[3h]))
+                / sum by (job, bot, channel) (increase(bot_llm_calls_total[3h]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h:15m])) + 1.4)
+                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[6h:15m])) + 20)
+                and group by (job, bot, channel) (bot_llm_calls_total offset 9h))[5h:1h] offset 164h)
+                or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
+                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[3h])) >= 5))
+                unless sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[1h])) > 30) < 0.04
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
+        annotations:
+          __dashboardUid__: bot-llm
+          __panelId__: "35"
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
+        labels:
+          baseline: usual
+          module: llm
+          severity: warning
+          window: 3h
+        isPaused: false
+      - uid: bot-model-errors-high-1d-usual
+        title: BotModelErrorsHigh 1d usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1d]))
+                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) < 500)
+                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[2d:2h])) + 1.4)
+                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[2d:2h])) + 20)
+                and group by (job, bot, channel) (bot_llm_calls_total offset 3d))[30h:6h] offset 6d)
+                or 0.07 * group by (job, bot, channel) (bot_llm_calls_total offset 1d), 0.03)
+                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1d])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 4h
+        missing_series_evals_to_resolve: 240
+        annotations:
+          __dashboardUid__: bot-llm
+          __panelId__: "35"
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
+        labels:
+          baseline: usual
+          module: llm
+          severity: warning
+          window: 1d
+        isPaused: false
       - uid: bot-model-cost-high
         title: BotModelCostHigh
         condition: C
@@ -1904,8 +3175,8 @@ groups:
                 sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
                 > 2 * sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
                 and sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
-                > 2 * (sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[7d] offset 1d))
-                / on (bot, channel, job) group_left () ((sum by (job, bot, channel) (increase(bot_chats_started_total[7d] offset 1d))
+                > 2 * (sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
+                / on (bot, channel, job) group_left () ((sum by (job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
                 / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
                 or 0 * sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) + 7) > 0)) + 5
                 and on (job, bot, channel) sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
@@ -2034,6 +3305,230 @@ groups:
           severity: warning
           window: 1h
         isPaused: false
+      - uid: bot-tool-errors-high-30m-usual
+        title: BotToolErrorsHigh 30m usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[30m]))
+                / sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[30m]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[2h:5m])) + 2.6)
+                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[2h:5m])) + 20)
+                and group by (job, bot, channel, tool) (bot_tool_calls_total offset 150m))[150m:30m] offset 166h)
+                or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total), 0.03)
+                * (1.6 + 40 / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[30m])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-llm
+          __panelId__: "36"
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
+        labels:
+          baseline: usual
+          module: llm
+          severity: warning
+          window: 30m
+        isPaused: false
+      - uid: bot-tool-errors-high-3h-usual
+        title: BotToolErrorsHigh 3h usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[3h]))
+                / sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[3h]))
+                > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[6h:15m])) + 2.6)
+                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[6h:15m])) + 20)
+                and group by (job, bot, channel, tool) (bot_tool_calls_total offset 9h))[5h:1h] offset 164h)
+                or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total), 0.03)
+                * (1.6 + 32 / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[3h])) >= 5))
+                unless sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
+                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) > 30) < 0.04
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 1h
+        missing_series_evals_to_resolve: 60
+        annotations:
+          __dashboardUid__: bot-llm
+          __panelId__: "36"
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
+        labels:
+          baseline: usual
+          module: llm
+          severity: warning
+          window: 3h
+        isPaused: false
+      - uid: bot-tool-errors-high-1d-usual
+        title: BotToolErrorsHigh 1d usual
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1d]))
+                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1d])) < 500)
+                > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[2d:2h])) + 2.6)
+                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[2d:2h])) + 20)
+                and group by (job, bot, channel, tool) (bot_tool_calls_total offset 3d))[30h:6h] offset 6d)
+                or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total offset 1d), 0.03)
+                * (1.6 + 24 / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1d])) >= 5))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 4h
+        missing_series_evals_to_resolve: 240
+        annotations:
+          __dashboardUid__: bot-llm
+          __panelId__: "36"
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
+        labels:
+          baseline: usual
+          module: llm
+          severity: warning
+          window: 1d
+        isPaused: false
   - orgId: 1
     name: bot-quality
     folder: Virtual assistant
@@ -2055,12 +3550,12 @@ groups:
               expr: |-
                 sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
                 / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
-                > 2 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d] offset 1h))
-                / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d] offset 1h)) + 0.05
+                > 2 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+                / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
                 unless 12 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
                 < sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
                 and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100
-                and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d] offset 1h)) >= 100
+                and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2129,10 +3624,11 @@ groups:
               expr: |-
                 sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
                 / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-                < sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d] offset 1d))
-                / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d] offset 1d)) - 0.1
-                and sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50
-                and sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d] offset 1d)) >= 50
+                and abs(sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
+                / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
+                - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
+                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50))
+                > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2177,9 +3673,9 @@ groups:
           __dashboardUid__: bot-quality
           __panelId__: "24"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} got worse, or the evaluator now scores them differently.
+          description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} changed, or the evaluator now scores them differently.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average score from evaluator {{ .Labels.evaluator }} fell to {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }}, a drop of more than 0.1.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average score from evaluator {{ .Labels.evaluator }} changed by more than 0.1, to {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }}.'
         labels:
           module: quality
           severity: warning
@@ -3961,9 +5457,13 @@ deleteRules:
   - orgId: 1
     uid: bot-blocks-above-last-week
   - orgId: 1
+    uid: bot-csat-dropped
+  - orgId: 1
     uid: bot-events-rejected-high-1h
   - orgId: 1
     uid: bot-handover-rate-above-last-week
+  - orgId: 1
+    uid: bot-handover-rate-high-last-week
   - orgId: 1
     uid: bot-handover-unanswered-6h
   - orgId: 1
@@ -3974,6 +5474,14 @@ deleteRules:
     uid: bot-memory-near-limit
   - orgId: 1
     uid: bot-model-latency-high
+  - orgId: 1
+    uid: bot-segment-unhealthy-12h
+  - orgId: 1
+    uid: bot-segment-unhealthy-1h
+  - orgId: 1
+    uid: bot-segment-unhealthy-2d-usual
+  - orgId: 1
+    uid: bot-segment-unhealthy-3d
   - orgId: 1
     uid: bot-traffic-stopped
   - orgId: 1

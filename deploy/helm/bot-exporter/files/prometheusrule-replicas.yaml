@@ -56,25 +56,100 @@ spec:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 30%).'
         - alert: BotHandoverRateHigh
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h])))
-            > 1.5 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[7d] offset 6h)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d] offset 6h))) + 0.05
-            unless 9 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
-            < sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h])))
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h]))) >= 200
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d] offset 6h))) >= 200
-          for: 30m
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[30m])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[30m])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h:5m]))) + 3.8)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2h:5m]))) + 20)
+            and group by (job, bot, channel) (bot_chats_started_total offset 150m))[150m:30m] offset 166h)
+            or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
+            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[30m]))) >= 5))
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: usual
+            module: handover
+            severity: warning
+            window: 30m
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
+        - alert: BotHandoverRateHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[3h])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h:15m]))) + 3.8)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h:15m]))) + 20)
+            and group by (job, bot, channel) (bot_chats_started_total offset 9h))[5h:1h] offset 164h)
+            or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
+            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[3h]))) >= 5))
+          for: 1m
+          keep_firing_for: 1h
+          labels:
+            baseline: usual
+            module: handover
+            severity: warning
+            window: 3h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
+        - alert: BotHandoverRateHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) < 2000)
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2d:2h]))) + 3.8)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2d:2h]))) + 20)
+            and group by (job, bot, channel) (bot_chats_started_total offset 3d))[30h:6h] offset 6d)
+            or 0.19 * group by (job, bot, channel) (bot_chats_started_total offset 1d), 0.03)
+            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d]))) >= 5))
+          for: 1m
+          keep_firing_for: 4h
+          labels:
+            baseline: usual
+            module: handover
+            severity: warning
+            window: 1d
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
+        - alert: BotHandoverRateHigh
+          expr: |-
+            group by (job, bot, channel) (ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",window!="now"})
+            or group by (job, bot, channel) (ALERTS{alertname="BotHandoverRateHigh",window="now"})
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[3h])))
+            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h] offset 165h)))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h] offset 165h))), 0.03)
           keep_firing_for: 10m
           labels:
             module: handover
             severity: warning
-            window: last week
+            window: now
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent. The threshold is 1.5 times the rate of the previous week, plus 5 percentage points. To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              Users ask for a human agent in a high percentage of chats.{{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)))
+              / (sum(max without (instance, pod) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 1.5 times the rate of the previous week.'
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotHandoverRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])))
+              / (sum(max without (instance, pod) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
         - alert: BotHandoverFell
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h])))
@@ -86,7 +161,7 @@ spec:
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2h] offset 7d)))
             * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2h]))))
             and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h] offset 1d))) >= 20
-          for: 5m
+          for: 15m
           keep_firing_for: 10m
           labels:
             module: handover
@@ -100,7 +175,7 @@ spec:
           expr: |-
             histogram_quantile(0.75, sum by (job, bot, channel, le) (max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[1h])))) > 300
             and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_wait_seconds_count[1h]))) >= 20
-          for: 10m
+          for: 20m
           keep_firing_for: 10m
           labels:
             module: handover
@@ -232,6 +307,91 @@ spec:
             description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last hour (threshold 20%).'
+        - alert: BotFallbackRateHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[30m])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[30m])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[2h:5m]))) + 2.6)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[2h:5m]))) + 20)
+            and group by (job, bot, channel) (bot_messages_total offset 150m))[150m:30m] offset 166h)
+            or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
+            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[30m]))) >= 5))
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: usual
+            module: chats
+            severity: warning
+            window: 30m
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
+        - alert: BotFallbackRateHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[3h])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[6h:15m]))) + 2.6)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[6h:15m]))) + 20)
+            and group by (job, bot, channel) (bot_messages_total offset 9h))[5h:1h] offset 164h)
+            or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
+            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[3h]))) >= 5))
+          for: 1m
+          keep_firing_for: 1h
+          labels:
+            baseline: usual
+            module: chats
+            severity: warning
+            window: 3h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
+        - alert: BotFallbackRateHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1d])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1d]))) < 2000)
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[2d:2h]))) + 2.6)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[2d:2h]))) + 20)
+            and group by (job, bot, channel) (bot_messages_total offset 3d))[30h:6h] offset 6d)
+            or 0.13 * group by (job, bot, channel) (bot_messages_total offset 1d), 0.03)
+            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1d]))) >= 5))
+          for: 1m
+          keep_firing_for: 4h
+          labels:
+            baseline: usual
+            module: chats
+            severity: warning
+            window: 1d
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
+        - alert: BotFallbackRateHigh
+          expr: |-
+            group by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",window!="now"})
+            or group by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",window="now"})
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[3h])))
+            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[6h] offset 165h)))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[6h] offset 165h))), 0.03)
+          keep_firing_for: 10m
+          labels:
+            module: chats
+            severity: warning
+            window: now
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.{{ with query (printf `sum(max without (instance, pod) (increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)))
+              / (sum(max without (instance, pod) (increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotFallbackRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])))
+              / (sum(max without (instance, pod) (increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
         - alert: BotChatsAbandoned
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h])))
@@ -254,72 +414,213 @@ spec:
               or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 6 hours (threshold 30%).'
+        - alert: BotChatsAbandoned
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[30m])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[2h:5m]))) + 3.8)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2h:5m]))) + 20)
+            and group by (job, bot, channel) (bot_chats_outcome_total offset 150m))[150m:30m] offset 166h)
+            or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
+            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m]))) >= 5))
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: usual
+            module: chats
+            severity: warning
+            window: 30m
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
+        - alert: BotChatsAbandoned
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[3h])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h:15m]))) + 3.8)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h:15m]))) + 20)
+            and group by (job, bot, channel) (bot_chats_outcome_total offset 9h))[5h:1h] offset 164h)
+            or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
+            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h]))) >= 5))
+          for: 1m
+          keep_firing_for: 1h
+          labels:
+            baseline: usual
+            module: chats
+            severity: warning
+            window: 3h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
+        - alert: BotChatsAbandoned
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[1d]))) < 2000)
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[2d:2h]))) + 3.8)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2d:2h]))) + 20)
+            and group by (job, bot, channel) (bot_chats_outcome_total offset 3d))[30h:6h] offset 6d)
+            or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total offset 1d), 0.03)
+            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d]))) >= 5))
+          for: 1m
+          keep_firing_for: 4h
+          labels:
+            baseline: usual
+            module: chats
+            severity: warning
+            window: 1d
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
+        - alert: BotChatsAbandoned
+          expr: |-
+            group by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",window!="now"})
+            or group by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",window="now"})
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[3h])))
+            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h] offset 165h)))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h] offset 165h))), 0.03)
+          keep_firing_for: 10m
+          labels:
+            module: chats
+            severity: warning
+            window: now
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[7d:1h] offset 1d)))
+              / (sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotChatsAbandoned",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[%[4]s])))
+              / (sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
     - name: bot-segments.alerts
       interval: 2m
       rules:
         - alert: BotSegmentUnhealthy
           expr: |-
-            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[1h])))
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h])))
-            > (sqrt((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d))
-            or 0 * max without (instance, pod) (bot_segment_chats_total{outcome=~"escalated|abandoned"})) + 3)
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d))))
-            + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[1h]))))) ^ 2
-          for: 15m
+            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[30m])))
+            > clamp_min((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d))
+            or 0 * max without (instance, pod) (bot_segment_chats_total)) + 3)
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d))), 0.05)
+            * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[30m]))) + 25)
+            * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[30m]))) >= 20))
+          for: 1m
           keep_firing_for: 10m
           labels:
+            baseline: usual
             module: segments
             severity: warning
-            window: 1h
+            window: 30m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
-              In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of the engaged chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
+              In the last 30 minutes, {{ $value | printf "%.0f" }} chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
               / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate rose to {{ $value | printf "%.2g" | humanizePercentage }} in the last hour.'
+            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ $value | printf "%.0f" }} chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 30 minutes, which is unusually many.'
         - alert: BotSegmentUnhealthy
           expr: |-
-            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[12h])))
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h])))
-            > (sqrt((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 1d))
-            or 0 * max without (instance, pod) (bot_segment_chats_total{outcome=~"escalated|abandoned"})) + 3)
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 1d))))
-            + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[12h]))))) ^ 2
-          for: 15m
+            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[2h])))
+            > clamp_min((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d))
+            or 0 * max without (instance, pod) (bot_segment_chats_total)) + 3)
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d))), 0.05)
+            * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[2h]))) + 25)
+            * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[2h]))) >= 20))
+          for: 1m
           keep_firing_for: 10m
           labels:
+            baseline: usual
             module: segments
             severity: warning
-            window: 12h
+            window: 2h
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -14400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
-              In the last 12 hours, {{ $value | printf "%.2g" | humanizePercentage }} of the engaged chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
+              In the last 2 hours, {{ $value | printf "%.0f" }} chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
               / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate rose to {{ $value | printf "%.2g" | humanizePercentage }} in the last 12 hours.'
+            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ $value | printf "%.0f" }} chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 2 hours, which is unusually many.'
         - alert: BotSegmentUnhealthy
           expr: |-
-            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned",segment!="__other__"}[3d])))
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d])))
-            > (sqrt((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[7d:1h] offset 3d))
-            or 0 * max without (instance, pod) (bot_segment_chats_total{outcome=~"escalated|abandoned"})) + 3)
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[7d:1h] offset 3d))))
-            + ignoring (outcome) group_left () sqrt(0.0225 + 9 / sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome!="unengaged"}[3d]))))) ^ 2
-          for: 15m
+            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8h])))
+            > clamp_min((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d))
+            or 0 * max without (instance, pod) (bot_segment_chats_total)) + 3)
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d))), 0.05)
+            * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[8h]))) + 25)
+            * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8h]))) >= 20))
+          for: 1m
           keep_firing_for: 10m
           labels:
+            baseline: usual
+            module: segments
+            severity: warning
+            window: 8h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -57600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 8 hours, {{ $value | printf "%.0f" }} chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
+              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ $value | printf "%.0f" }} chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 8 hours, which is unusually many.'
+        - alert: BotSegmentUnhealthy
+          expr: |-
+            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[3d])))
+            > clamp_min((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 3d))
+            or 0 * max without (instance, pod) (bot_segment_chats_total)) + 3)
+            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 3d))), 0.05)
+            * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[3d]))) + 25)
+            * (2.2 + 80 / (sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[3d]))) >= 20))
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: usual
             module: segments
             severity: warning
             window: 3d
           annotations:
             dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
-              In the last 3 days, {{ $value | printf "%.2g" | humanizePercentage }} of the engaged chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 3d))) or vector(0))
+              In the last 3 days, {{ $value | printf "%.0f" }} chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 3d))) or vector(0))
               / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 3d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate rose to {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 days.'
+            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ $value | printf "%.0f" }} chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 3 days, which is unusually many.'
+        - alert: BotSegmentUnhealthy
+          expr: |-
+            group by (job, bot, channel, segment, outcome) (ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",window!="now"})
+            or group by (job, bot, channel, segment, outcome) (ALERTS{alertname="BotSegmentUnhealthy",window="now"})
+            and sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[1d])))
+            > 2 * sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[1d] offset 7d)))
+          keep_firing_for: 10m
+          labels:
+            module: segments
+            severity: warning
+            window: now
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
+              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
+            summary: |-
+              Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is unusually high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,alertname="BotSegmentUnhealthy",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[%[6]s]))) or vector(0))
+              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[%[6]s]))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
     - name: bot-feedback.alerts
       interval: 1m
       rules:
@@ -342,14 +643,99 @@ spec:
             description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). The rate over the last 6 hours shows no recovery. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 40%).'
+        - alert: BotNegativeFeedbackHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[30m])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[30m])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[2h:5m]))) + 5)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[2h:5m]))) + 20)
+            and group by (job, bot, channel) (bot_feedback_total offset 150m))[150m:30m] offset 166h)
+            or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
+            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[30m]))) >= 5))
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: usual
+            module: feedback
+            severity: warning
+            window: 30m
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
+        - alert: BotNegativeFeedbackHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[3h])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[6h:15m]))) + 5)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[6h:15m]))) + 20)
+            and group by (job, bot, channel) (bot_feedback_total offset 9h))[5h:1h] offset 164h)
+            or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
+            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[3h]))) >= 5))
+          for: 1m
+          keep_firing_for: 1h
+          labels:
+            baseline: usual
+            module: feedback
+            severity: warning
+            window: 3h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
+        - alert: BotNegativeFeedbackHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[1d])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[1d]))) < 2000)
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[2d:2h]))) + 5)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[2d:2h]))) + 20)
+            and group by (job, bot, channel) (bot_feedback_total offset 3d))[30h:6h] offset 6d)
+            or 0.25 * group by (job, bot, channel) (bot_feedback_total offset 1d), 0.03)
+            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[1d]))) >= 5))
+          for: 1m
+          keep_firing_for: 4h
+          labels:
+            baseline: usual
+            module: feedback
+            severity: warning
+            window: 1d
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
+        - alert: BotNegativeFeedbackHigh
+          expr: |-
+            group by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",window!="now"})
+            or group by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",window="now"})
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[3h])))
+            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[6h] offset 165h)))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[6h] offset 165h))), 0.03)
+          keep_firing_for: 10m
+          labels:
+            module: feedback
+            severity: warning
+            window: now
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).{{ with query (printf `sum(max without (instance, pod) (increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[7d:1h] offset 1d)))
+              / (sum(max without (instance, pod) (increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotNegativeFeedbackHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[%[4]s])))
+              / (sum(max without (instance, pod) (increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
     - name: bot-satisfaction.alerts
       interval: 1m
       rules:
         - alert: BotCSATLow
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_points[7d])))
-            / sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_votes[7d]))) < 3.5
-            and sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_votes[7d]))) >= 50
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) < 3.5
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) >= 50
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -362,30 +748,103 @@ spec:
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5, below the threshold of 3.5.'
         - alert: BotCSATDropped
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_points[7d] offset 7d)))
-            / sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_votes[7d] offset 7d)))
-            - sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_points[7d])))
-            / sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_votes[7d]))) > 0.4
-            and sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_votes[7d]))) >= 200
-            and sum by (job, bot, channel) (max without (instance, pod) (delta(bot_csat_votes[7d] offset 7d))) >= 200
-          for: 1h
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[30m])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[30m])))
+            < (min_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[2h:5m]))) + 76)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[2h:5m]))) + 20)
+            and group by (job, bot, channel) (bot_csat_score_count offset 150m))[150m:30m] offset 166h)
+            or (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[8d:1d] offset 1d))) + 76)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[8d:1d] offset 1d))) + 20)
+            or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
+            - sqrt(0.11 + 36 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[30m]))) >= 5))
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: usual
+            module: satisfaction
+            severity: warning
+            window: 30m
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 30 minutes, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last 30 minutes, which is unusually low.'
+        - alert: BotCSATDropped
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[3h])))
+            < (min_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[6h:15m]))) + 76)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[6h:15m]))) + 20)
+            and group by (job, bot, channel) (bot_csat_score_count offset 9h))[5h:1h] offset 164h)
+            or (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[8d:1d] offset 1d))) + 76)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[8d:1d] offset 1d))) + 20)
+            or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
+            - sqrt(0.11 + 28 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[3h]))) >= 5))
+          for: 1m
+          keep_firing_for: 1h
+          labels:
+            baseline: usual
+            module: satisfaction
+            severity: warning
+            window: 3h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 3 hours, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last 3 hours, which is unusually low.'
+        - alert: BotCSATDropped
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[1d])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d]))) < 2000)
+            < (min_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[2d:2h]))) + 76)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[2d:2h]))) + 20)
+            and group by (job, bot, channel) (bot_csat_score_count offset 3d))[30h:6h] offset 6d)
+            or (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[8d:1d] offset 1d))) + 76)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[8d:1d] offset 1d))) + 20)
+            or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
+            - sqrt(0.04 + 23 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d]))) >= 5))
+          for: 1m
+          keep_firing_for: 4h
+          labels:
+            baseline: usual
+            module: satisfaction
+            severity: warning
+            window: 1d
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last day, which is unusually low.'
+        - alert: BotCSATDropped
+          expr: |-
+            group by (job, bot, channel) (ALERTS{alertname="BotCSATDropped",alertstate="firing",window!="now"})
+            or group by (job, bot, channel) (ALERTS{alertname="BotCSATDropped",window="now"})
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[3h])))
+            < sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[6h] offset 165h)))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[6h] offset 165h))) - 0.2
           keep_firing_for: 10m
           labels:
             module: satisfaction
             severity: warning
+            window: now
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with query (printf `sum(max without (instance, pod) (increase(bot_csat_score_sum{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)))
+              / (sum(max without (instance, pod) (increase(bot_csat_score_count{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2f" }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating fell by {{ $value | printf "%.2f" }} points (threshold 0.4).'
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is unusually low{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotCSATDropped",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_csat_score_sum{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])))
+              / (sum(max without (instance, pod) (increase(bot_csat_score_count{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2f" }} in the last {{ $window }}{{ end }}{{ end }}.
         - alert: BotCSATResponseCollapsed
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d])))
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[1d])))
-            < 0.5 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d] offset 1d)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[7d] offset 1d)))
+            < 0.5 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h] offset 1d)))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[7d:1h] offset 1d)))
             and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[1d]))) >= 100
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[7d] offset 1d))) >= 100
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_offered_total[7d:1h] offset 1d))) >= 100
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -519,13 +978,113 @@ spec:
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 6 hours (threshold 10%).'
+        - alert: BotModelErrorsHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[30m])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[30m])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[2h:5m]))) + 1.4)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[2h:5m]))) + 20)
+            and group by (job, bot, channel) (bot_llm_calls_total offset 150m))[150m:30m] offset 166h)
+            or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
+            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[30m]))) >= 5))
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: usual
+            module: llm
+            severity: warning
+            window: 30m
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m])))
+              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m] offset 1d)))
+              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
+        - alert: BotModelErrorsHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[3h])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h:15m]))) + 1.4)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h:15m]))) + 20)
+            and group by (job, bot, channel) (bot_llm_calls_total offset 9h))[5h:1h] offset 164h)
+            or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
+            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[3h]))) >= 5))
+            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[1h])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1h]))) > 30) < 0.04
+          for: 1m
+          keep_firing_for: 1h
+          labels:
+            baseline: usual
+            module: llm
+            severity: warning
+            window: 3h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))
+              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d)))
+              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
+        - alert: BotModelErrorsHigh
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[1d])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) < 500)
+            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[2d:2h]))) + 1.4)
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[2d:2h]))) + 20)
+            and group by (job, bot, channel) (bot_llm_calls_total offset 3d))[30h:6h] offset 6d)
+            or 0.07 * group by (job, bot, channel) (bot_llm_calls_total offset 1d), 0.03)
+            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[1d]))) >= 5))
+          for: 1m
+          keep_firing_for: 4h
+          labels:
+            baseline: usual
+            module: llm
+            severity: warning
+            window: 1d
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d])))
+              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d] offset 1d)))
+              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
+        - alert: BotModelErrorsHigh
+          expr: |-
+            group by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",window!="now"})
+            or group by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",window="now"})
+            and (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[3h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[3h])))
+            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h] offset 165h)))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h] offset 165h))), 0.03)
+            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[1h])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1h]))) > 30) < 0.04)
+          keep_firing_for: 10m
+          labels:
+            module: llm
+            severity: warning
+            window: now
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              A high percentage of the bot's LLM calls fail.{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[7d:1h] offset 1d)))
+              / (sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))
+              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d)))
+              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotModelErrorsHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[%[4]s])))
+              / (sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
         - alert: BotModelCostHigh
           expr: |-
             sum by (job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d])))
             > 2 * sum by (job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d] offset 7d))) + 5
             and sum by (job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d])))
-            > 2 * (sum by (job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[7d] offset 1d)))
-            / on (bot, channel, job) group_left () ((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d] offset 1d)))
+            > 2 * (sum by (job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[7d:1h] offset 1d)))
+            / on (bot, channel, job) group_left () ((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[7d:1h] offset 1d)))
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) < 7
             or 0 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) + 7) > 0)) + 5
             and on (job, bot, channel) sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) >= 100
@@ -561,6 +1120,95 @@ spec:
             description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
             summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last hour (threshold 20%).'
+        - alert: BotToolErrorsHigh
+          expr: |-
+            sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[30m])))
+            / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[30m])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[2h:5m]))) + 2.6)
+            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[2h:5m]))) + 20)
+            and group by (job, bot, channel, tool) (bot_tool_calls_total offset 150m))[150m:30m] offset 166h)
+            or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total), 0.03)
+            * (1.6 + 40 / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[30m]))) >= 5))
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: usual
+            module: llm
+            severity: warning
+            window: 30m
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
+        - alert: BotToolErrorsHigh
+          expr: |-
+            sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[3h])))
+            / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[3h])))
+            > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[6h:15m]))) + 2.6)
+            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[6h:15m]))) + 20)
+            and group by (job, bot, channel, tool) (bot_tool_calls_total offset 9h))[5h:1h] offset 164h)
+            or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total), 0.03)
+            * (1.6 + 32 / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[3h]))) >= 5))
+            unless sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
+            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) > 30) < 0.04
+          for: 1m
+          keep_firing_for: 1h
+          labels:
+            baseline: usual
+            module: llm
+            severity: warning
+            window: 3h
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
+        - alert: BotToolErrorsHigh
+          expr: |-
+            sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1d])))
+            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1d]))) < 500)
+            > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[2d:2h]))) + 2.6)
+            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[2d:2h]))) + 20)
+            and group by (job, bot, channel, tool) (bot_tool_calls_total offset 3d))[30h:6h] offset 6d)
+            or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total offset 1d), 0.03)
+            * (1.6 + 24 / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1d]))) >= 5))
+          for: 1m
+          keep_firing_for: 4h
+          labels:
+            baseline: usual
+            module: llm
+            severity: warning
+            window: 1d
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
+        - alert: BotToolErrorsHigh
+          expr: |-
+            group by (job, bot, channel, tool) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",window!="now"})
+            or group by (job, bot, channel, tool) (ALERTS{alertname="BotToolErrorsHigh",window="now"})
+            and (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[3h])))
+            / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[3h])))
+            > 1.3 * clamp_min(sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[6h] offset 165h)))
+            / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[6h] offset 165h))), 0.03)
+            unless sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
+            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) > 30) < 0.04)
+          keep_firing_for: 10m
+          labels:
+            module: llm
+            severity: warning
+            window: now
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: |-
+              A high percentage of the calls to one tool fail.{{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,error!=""}[7d:1h] offset 1d)))
+              / (sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.tool) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+            summary: |-
+              Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,alertname="BotToolErrorsHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,error!=""}[%[5]s])))
+              / (sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q}[%[5]s]))) > 0)` $labels.job $labels.bot $labels.channel $labels.tool $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
     - name: bot-quality.alerts
       interval: 1m
       rules:
@@ -568,12 +1216,12 @@ spec:
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h])))
-            > 2 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d] offset 1h)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d] offset 1h))) + 0.05
+            > 2 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) + 0.05
             unless 12 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[10m])))
             < sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
             and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h]))) >= 100
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d] offset 1h))) >= 100
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) >= 100
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -589,10 +1237,11 @@ spec:
           expr: |-
             sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
             / sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d])))
-            < sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d] offset 1d)))
-            / sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d] offset 1d))) - 0.1
-            and sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d]))) >= 50
-            and sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d] offset 1d))) >= 50
+            and abs(sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
+            / sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d])))
+            - sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 1d)))
+            / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 1d))) >= 50))
+            > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d]))) >= 50))
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -600,9 +1249,9 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} got worse, or the evaluator now scores them differently.
+            description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} fell to {{ $value | printf "%.2f" }}, a drop of more than 0.1.'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} changed by more than 0.1, to {{ $value | printf "%.2f" }}.'
     - name: bot-stream.alerts
       interval: 1m
       rules:

@@ -1,0 +1,79 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// cause describes how to find the likely cause of an alert, which is the label value whose count
+// grew most compared with the previous day.
+type cause struct {
+	count collectors.Count
+	label metric.Label
+	text  string // format string, in which %s stands for the label value
+}
+
+// annotation returns an alert annotation template that queries and names the likely cause when the
+// alert fires. The template expands to nothing if no label value's count grew.
+func (c cause) annotation(s promql.Scope, w Duration) string {
+	if c.text == "" {
+		return ""
+	}
+	s = printfScope(s, metric.Bot, metric.Channel)
+	now := s.Count(c.count, w.window(), "", c.label)
+	more := now.Sub(s.Count(c.count, w.window(), day.window(), c.label).Or(promql.Number(0).Mul(now))).Where(">", 0).Top(1)
+	return withQuery(more, " $labels.bot $labels.channel") + labelSentence(c.label, c.text) + "{{ end }}"
+}
+
+// printfScope returns a scope for a query that an annotation template uses as a backquoted printf
+// format. The format's arguments are the values of the given labels.
+func printfScope(s promql.Scope, args ...metric.Label) promql.Scope {
+	s.Target, s.BotChannel = slices.Clone(s.Target), nil
+	for i, matchers := range s.Target {
+		s.Target[i] = strings.NewReplacer("%", "%%", "`", `\x60`).Replace(matchers)
+	}
+	for i, l := range args {
+		s.BotChannel = append(s.BotChannel, fmt.Sprintf("%s=%%[%d]q", l.Name, i+1))
+	}
+	return s
+}
+
+// withQuery returns the start of a template block that runs a query from a [printfScope]. The block is
+// skipped if the query has no result.
+func withQuery(e promql.Expr, arguments string) string {
+	return "{{ with query (printf `" + mustPromQL(e) + "`" + arguments + ") }}"
+}
+
+// labelArguments returns the template arguments for the values of an alert's labels.
+func labelArguments(labels []metric.Label) string {
+	text := ""
+	for _, l := range labels {
+		text += " $labels." + l.Name
+	}
+	return text
+}
+
+// labelSentence returns a template for a sentence about a label of a query's first result. In
+// format, %s stands for the label value. The template expands to nothing if the label is empty, as
+// it is for LLM calls that do not report their model.
+func labelSentence(l metric.Label, format string) string {
+	return `{{ with . | first | label "` + l.Name + `" }} ` + fmt.Sprintf(format, "{{ . }}") + "{{ end }}"
+}
+
+// topicCause returns a cause that reports the topic with the largest increase in chats that had the
+// given outcome. It returns the zero value if the topics module was removed.
+func topicCause(outcome fmt.Stringer) cause {
+	for _, m := range catalog() {
+		if m.Name == "topics" {
+			labels := m.Defs[0].Labels
+			return cause{collectors.All(m.Defs[0]).Is(labels[3].Name, outcome), labels[2],
+				`Compared with yesterday, the number of such chats increased most for the topic "%s".`}
+		}
+	}
+	return cause{}
+}

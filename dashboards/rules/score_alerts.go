@@ -1,0 +1,79 @@
+package rules
+
+import (
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// csatDropped adds the rules for BotCSATDropped.
+func (sel selection) csatDropped(s ScoreDrop) {
+	const meaning = "The average rating in customer satisfaction (CSAT) surveys is lower than usual."
+	sel.recordLimit(collectors.AverageScore, 0, 0, 0)
+	if s.enabled() {
+		sel.unusualCSAT(s.Adaptive, meaning)
+		return
+	}
+	csat := collectors.AverageFirstScore
+	before := func(sel selection) promql.Expr { return sel.ratio(csat, s.Window, s.Window) }
+	fall := before(sel).Sub(sel.ratio(csat, s.Window, 0)).Where(">", s.Points)
+	sel.addAlert(Alert{
+		Expr: sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount),
+		// The rule's value is the size of the drop, but a chart of the score itself is easier to read.
+		Signal: ratioSignal(csat, s.Window, func(sel selection) promql.Expr { return before(sel).Sub(promql.Number(s.Points)) }),
+		Summary: botChannelPrefix + "the average CSAT rating fell by {{ $value | printf \"%.2f\" }} points (threshold " +
+			"{points}).",
+		Description: "In the last {window:words}, the average customer satisfaction (CSAT) rating of " + botChannelText +
+			" was {{ $value | printf \"%.2f\" }} points lower than in the previous {window:words}. Ratings range " +
+			"from 1 to 5.",
+		Meaning: meaning,
+		Threshold: "the average CSAT rating in the last {window} is more than {points} points lower than in the {window} " +
+			"before. Each period must have at least {min_count} ratings",
+	})
+}
+
+// gradeEvidence keeps the threshold for an evaluation score almost four standard errors from its
+// earlier value, even if every score is 0 or 1.
+const gradeEvidence = 3.5
+
+// gradeChanged adds the rule for BotEvaluationScoreDropped. It fires on a change in either direction,
+// because a high score is bad for some evaluators, such as one that detects hallucinations.
+func (sel selection) gradeChanged(s GradeChange) {
+	grade, evaluator := collectors.AverageGrade, collectors.Evaluator
+	before := func(sel selection) promql.Expr { return sel.ratio(grade, s.Before, s.Window, evaluator) }
+	verb := "changed"
+	if !s.enabled() {
+		verb = "fell"
+	}
+	a := Alert{
+		Summary: botChannelPrefix + "the average score from evaluator {{ $labels.evaluator }} " + verb + " by more than {points}, to " +
+			"{{ $value | printf \"%.2f\" }}.",
+		Description: "The alert compares the last {window:words} with the previous {before:words}. Scores range from 0 to 1, and " +
+			"the evaluator decides whether a high score is good. Either the responses of " + botChannelText + " changed, or " +
+			"the evaluator now scores them differently.",
+		Meaning: "An evaluator (a person or program that scores the bot's responses) gives clearly different scores than in the " +
+			"previous period.",
+	}
+	if !s.enabled() {
+		a.Signal = ratioSignal(grade, s.Window, func(sel selection) promql.Expr { return before(sel).Sub(promql.Number(s.Points)) }, evaluator)
+		a.Expr = sel.withMinCountInBoth(sel.crossed(a.Signal, "<"), grade, s.Window, s.Before, s.MinCount, evaluator)
+		a.Threshold = "the average score in the last {window} is more than {points} lower than in the {before} before. Each " +
+			"period must have at least {min_count} scores"
+		sel.addAlert(a)
+		return
+	}
+
+	scale := s.tolerance() * s.tolerance()
+	variance, evidence := round(s.Points*s.Points*scale), round(gradeEvidence*scale)
+	scores := sel.count(grade.Denominator, s.Window, 0, evaluator).Where(">=", s.MinCount)
+	earlierScores := sel.count(grade.Denominator, s.Before, s.Window, evaluator).Where(">=", s.MinCount)
+	current := sel.ratio(grade, s.Window, 0, evaluator)
+	change := current.Sub(sel.count(grade.Numerator, s.Before, s.Window, evaluator).Div(earlierScores)).Func("abs")
+	tolerance := promql.Number(variance).Add(promql.Number(evidence).Div(scores)).Func("sqrt")
+
+	a.Expr = current.And(change.Compare(">", tolerance))
+	a.Signal = ratioSignal(grade, s.Window, before, evaluator)
+	a.Signal.Reference = "previous " + s.Before.String()
+	a.Threshold = "the average of the n scores in the last {window} is more than √(" + formatNumber(variance) + " + " +
+		formatNumber(evidence) + "/n) above or below the average in the {before} before. Each period must have at least {min_count} scores"
+	sel.addAlert(a)
+}

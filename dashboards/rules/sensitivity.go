@@ -1,0 +1,87 @@
+package rules
+
+import (
+	"maps"
+	"reflect"
+	"slices"
+)
+
+// Values of the sensitivity setting.
+const (
+	sensitivityAuto   = "auto"
+	sensitivityNormal = "normal"
+	sensitivityLow    = "low"
+	sensitivityOff    = "off"
+)
+
+// Adaptive holds the setting of an alert that also fires if its KPI is worse than usual.
+type Adaptive struct {
+	Sensitivity string `yaml:"sensitivity" doc:"Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window."`
+}
+
+// adaptiveSettings is implemented by the settings that embed Adaptive.
+type adaptiveSettings interface{ adaptive() Adaptive }
+
+var automatic = Adaptive{sensitivityAuto}
+
+func (a Adaptive) adaptive() Adaptive { return a }
+
+func (a Adaptive) check() error {
+	valid := slices.Contains([]string{sensitivityAuto, sensitivityNormal, sensitivityLow, sensitivityOff}, a.Sensitivity)
+	return errorIf("sensitivity", a.Sensitivity, !valid, "auto, normal, low or off")
+}
+
+func (a Adaptive) enabled() bool { return a.Sensitivity != sensitivityOff }
+
+// tolerance returns the factor for the distance between a KPI's usual value and its threshold.
+func (a Adaptive) tolerance() float64 {
+	if a.Sensitivity == sensitivityLow {
+		return 1.5
+	}
+	return 1
+}
+
+// resolveSensitivity returns a copy in which no sensitivity is "auto". An alert whose thresholds a
+// user has tuned keeps the rules that the user tuned it for, unless that user sets a sensitivity.
+func (a Alerts) resolveSensitivity() Alerts {
+	a = maps.Clone(a)
+	specs := alertSpecs()
+	for _, r := range specs {
+		s, ok := a[r.key].(adaptiveSettings)
+		if !ok {
+			continue
+		}
+		sensitivity, tuned := s.adaptive().Sensitivity, isTuned(a[r.key], r.defaults)
+		// The comparison with usual values replaces a rule that fires under the alert's name.
+		replaced := slices.IndexFunc(specs, func(other alertSpec) bool { return other.name == r.key })
+		if replaced >= 0 && a[specs[replaced].key] != specs[replaced].defaults {
+			tuned = true
+		}
+		switch {
+		case sensitivity == sensitivityAuto && tuned:
+			sensitivity = sensitivityOff
+		case sensitivity == sensitivityAuto:
+			sensitivity = sensitivityNormal
+		}
+		a.set(r.key, "Sensitivity", sensitivity)
+		if replaced >= 0 && sensitivity != sensitivityOff {
+			a.set(specs[replaced].key, "Disabled", true)
+		}
+	}
+	return a
+}
+
+// isTuned reports whether a threshold, minimum count or window differs from its default.
+func isTuned(s, defaults settings) bool {
+	current, initial := reflect.ValueOf(s), reflect.ValueOf(defaults)
+	for _, f := range reflect.VisibleFields(current.Type()) {
+		_, common := reflect.TypeFor[Common]().FieldByName(f.Name)
+		if f.Anonymous || common || f.Name == "Sensitivity" || f.Tag.Get("deprecated") != "" {
+			continue
+		}
+		if !reflect.DeepEqual(current.FieldByIndex(f.Index).Interface(), initial.FieldByIndex(f.Index).Interface()) {
+			return true
+		}
+	}
+	return false
+}
