@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"maps"
 	"os"
 	"slices"
@@ -42,21 +43,85 @@ func (m matchers) match(labelSet map[string]string) bool {
 	return !slices.ContainsFunc(m, func(m *labels.Matcher) bool { return !m.Matches(labelSet[m.Name]) })
 }
 
-// windowClass classifies an alert's window as a few minutes (0), up to an hour (1), hours (2) or
-// days (3).
+// deliveries returns the routes that handle an alert, with the receiver and the group_wait that they inherit.
+func (r route) deliveries(labelSet map[string]string) (list []route) {
+	for _, child := range r.Routes {
+		if !child.Matchers.match(labelSet) {
+			continue
+		}
+		child.Receiver = cmp.Or(child.Receiver, r.Receiver)
+		child.Wait = cmp.Or(child.Wait, r.Wait)
+		list = append(list, child.deliveries(labelSet)...)
+		if !child.Continue {
+			break
+		}
+	}
+	if len(list) == 0 {
+		return []route{r}
+	}
+	return list
+}
+
+type alertmanagerConfig struct {
+	Route   route
+	Inhibit []struct {
+		Source matchers `yaml:"source_matchers"`
+		Target matchers `yaml:"target_matchers"`
+		Equal  []string
+	} `yaml:"inhibit_rules"`
+}
+
+func shippedAlertmanagerConfig(t *testing.T) (c alertmanagerConfig) {
+	t.Helper()
+	b, err := os.ReadFile(deploy + "/alertmanager/alertmanager.yml")
+	require.NoError(t, err)
+	require.NoError(t, yaml.Unmarshal(b, &c))
+	return c
+}
+
+func (c alertmanagerConfig) inhibits(source, target map[string]string) bool {
+	for _, r := range c.Inhibit {
+		if !r.Source.match(source) || !r.Target.match(target) {
+			continue
+		}
+		// Alertmanager ignores a rule if both alerts match both of its sides.
+		if r.Source.match(target) && r.Target.match(source) {
+			continue
+		}
+		if !slices.ContainsFunc(r.Equal, func(l string) bool { return source[l] != target[l] }) {
+			return true
+		}
+	}
+	return false
+}
+
+// firingLabels returns the labels with which a rule fires. Each label from the query has the value "one".
+func firingLabels(a *Alert) map[string]string {
+	labelSet := a.labels()
+	labelSet["alertname"] = a.Name
+	for _, label := range a.Expr.Labels() {
+		labelSet[label] = "one"
+	}
+	return labelSet
+}
+
+// windowClass classifies an alert's window as the present (0), a few minutes (1), up to an hour (2),
+// hours (3) or days (4).
 func windowClass(window string) int {
-	d, err := model.ParseDuration(window)
+	d, _ := model.ParseDuration(window)
 	switch {
-	case window == "last week":
-		return 3
-	case window == "now" || err == nil && time.Duration(d) < 20*time.Minute:
+	case window == incidentWindow:
 		return 0
-	case time.Duration(d) <= time.Hour:
+	case window == "last week":
+		return 4
+	case d > 0 && time.Duration(d) < 20*time.Minute:
 		return 1
-	case time.Duration(d) < 24*time.Hour:
+	case time.Duration(d) <= time.Hour:
 		return 2
-	default:
+	case time.Duration(d) < 24*time.Hour:
 		return 3
+	default:
+		return 4
 	}
 }
 
@@ -64,82 +129,114 @@ func windowClass(window string) int {
 const pagingAlerts = `bot-events-all-rejected bot-events-lost bot-exporter-down bot-exporter-not-ready bot-partition-missing bot-receiver-down bot-silent-10m
 	bot-silent-45m bot-stream-identity-broken bot-stream-unread bot-traffic-stopped-50m bot-traffic-stopped-8m`
 
+// routingConfigs returns the default settings, and settings in which all alerts that compare with
+// usual values are changed in the same way.
+func routingConfigs() map[string]Config {
+	configs := map[string]Config{"default": Defaults(), "critical": Defaults(), "sensitivity off": Defaults()}
+	for key, s := range Defaults().Alerts {
+		if _, ok := s.(adaptiveSettings); ok {
+			configs["critical"].Alerts.set(key, "Severity", critical)
+			configs["sensitivity off"].Alerts.set(key, "Sensitivity", sensitivityOff)
+		}
+	}
+	configs["critical"].Alerts.set("BotCSATLow", "Severity", critical)
+	return configs
+}
+
 // Alerts on the exporter, the stream, missing traffic, LLMs and tools go to the operations team,
-// and the other KPI alerts go to the bot's team. Critical alerts also go to the pager. The test
-// also checks which alerts inhibit each other.
-func TestAlertmanagerRoutesAndInhibitsAlerts(t *testing.T) {
-	b, err := os.ReadFile(deploy + "/alertmanager/alertmanager.yml")
-	require.NoError(t, err)
-	var file struct {
-		Route   route
-		Inhibit []struct {
-			Source matchers `yaml:"source_matchers"`
-			Target matchers `yaml:"target_matchers"`
-			Equal  []string
-		} `yaml:"inhibit_rules"`
-	}
-	require.NoError(t, yaml.Unmarshal(b, &file))
-	require.Equal(t, []string{"alertname", "job", "bot"}, file.Route.GroupBy)
-	require.Positive(t, file.Route.Wait)
-	require.Less(t, file.Route.Wait, file.Route.Interval)
-	require.Less(t, file.Route.Interval, file.Route.Repeat)
-	inhibits := func(source, target map[string]string) bool {
-		for _, r := range file.Inhibit {
-			if r.Source.match(source) && r.Target.match(target) && !slices.ContainsFunc(r.Equal, func(l string) bool { return source[l] != target[l] }) {
-				return true
-			}
-		}
-		return false
-	}
-
-	_, alerts, err := Rules(Defaults())
-	require.NoError(t, err)
-	var all []map[string]string
-	for _, a := range alerts {
-		labelSet := maps.Clone(a.prometheusRule(Defaults()).Labels)
-		labelSet["alertname"] = a.Name
-		for _, label := range a.Expr.Labels() {
-			labelSet[label] = "one"
-		}
-		if labelSet["outcome"] != "" { // the segment alert fires separately for each of its two rates
-			labelSet["outcome"] = "abandoned"
-			all = append(all, maps.Clone(labelSet))
-			labelSet["outcome"] = "escalated"
-		}
-		all = append(all, labelSet)
-
-		var receivers, want []string
-		for _, r := range file.Route.Routes {
-			if r.Matchers.match(labelSet) {
+// and the other KPI alerts go to the bot's team. Critical alerts also go to the pager.
+func TestAlertmanagerRoutesAlerts(t *testing.T) {
+	root := shippedAlertmanagerConfig(t).Route
+	require.Equal(t, []string{"alertname", "job", "bot"}, root.GroupBy)
+	require.Positive(t, root.Wait)
+	require.Less(t, root.Wait, root.Interval)
+	require.Less(t, root.Interval, root.Repeat)
+	for name, cfg := range routingConfigs() {
+		for _, a := range AlertRules(cfg) {
+			var receivers, want []string
+			for _, r := range root.deliveries(firingLabels(a)) {
 				receivers = append(receivers, r.Receiver)
-				if !r.Continue {
-					break
-				}
 			}
+			raised := cfg.Alerts[a.Key].common().Severity != Defaults().Alerts[a.Key].common().Severity
+			if raised || slices.Contains(strings.Fields(pagingAlerts), a.uid()) {
+				want = append(want, "pager")
+			}
+			operations := slices.Contains([]string{"exporter", "stream", "traffic", "llm", "tools"}, a.Module)
+			want = append(want, map[bool]string{true: "operations", false: "assistant"}[operations])
+			require.Equal(t, want, receivers, "%s with the settings %q", a.uid(), name)
 		}
-		if slices.Contains(strings.Fields(pagingAlerts), a.uid()) {
-			want = append(want, "pager")
-		}
-		operations := slices.Contains([]string{"exporter", "stream", "traffic", "llm", "tools"}, a.Module)
-		want = append(want, map[bool]string{true: "operations", false: "assistant"}[operations])
-		require.Equal(t, want, receivers, a.Name)
 	}
-	exporterOutages := []string{"BotExporterDown", "BotExporterNotReady", "BotExporterLagging", "BotStreamIdentityBroken"}
-	botWide := map[string][]string{"escalated": {"BotHandoverRateHigh"}, "abandoned": {"BotChatsAbandoned", "BotSilent"}}
-	for _, source := range all {
-		for _, target := range all {
-			want := slices.Contains(exporterOutages, source["alertname"]) && target["module"] != "exporter" ||
-				slices.Contains(botWide[target["outcome"]], source["alertname"]) ||
-				source["alertname"] == target["alertname"] && source["outcome"] == target["outcome"] &&
-					source["window"] != "" && windowClass(source["window"]) < windowClass(target["window"])
-			require.Equal(t, want, inhibits(source, target), "%s inhibits %s", source, target)
-			for label, value := range target {
-				if value == "one" && source[label] == "one" { // both alerts have this label
-					other := maps.Clone(target)
-					other[label] = "another"
-					require.Equal(t, want && label != "job" && slices.Contains(exporterOutages, source["alertname"]), inhibits(source, other), "%s inhibits %s", source, other)
+}
+
+// vmalert writes ALERTS to remote storage, so an incident rule fires up to two evaluations after its
+// first window. That window must not notify in the meantime, and no other rule may be delayed.
+func TestAlertmanagerWaitsForALateIncidentRule(t *testing.T) {
+	root := shippedAlertmanagerConfig(t).Route
+	for _, cfg := range routingConfigs() {
+		for _, a := range AlertRules(cfg) {
+			for _, r := range root.deliveries(firingLabels(a)) {
+				switch {
+				case a.Name == "BotSegmentUnhealthy" && r.Receiver != "pager":
+					require.Greater(t, time.Duration(r.Wait), 2*time.Minute, "%s shares a group with the other segments", a.uid())
+				case a.Labels["baseline"] == "usual":
+					require.Greater(t, time.Duration(r.Wait), 2*time.Minute, "%s to %s", a.uid(), r.Receiver)
+					require.Equal(t, []string{"..."}, r.GroupBy, "%s must not join a group that has finished waiting", a.uid())
+				default:
+					require.Equal(t, root.Wait, r.Wait, "%s to %s", a.uid(), r.Receiver)
 				}
 			}
 		}
+	}
+}
+
+var exporterOutages = []string{"BotExporterDown", "BotExporterNotReady", "BotExporterLagging", "BotStreamIdentityBroken"}
+
+// shouldInhibit reports whether one alert makes the notification for another alert on the same subject redundant.
+func shouldInhibit(source, target map[string]string) bool {
+	botWide := map[string][]string{"escalated": {"BotHandoverRateHigh"}, "abandoned": {"BotChatsAbandoned", "BotSilent"}}
+	causes := map[string]string{"BotCSATLow": "BotCSATDropped", "BotChatsAbandoned": "BotSilent"}
+	switch name := source["alertname"]; {
+	case slices.Contains(exporterOutages, name):
+		return target["module"] != "exporter"
+	case slices.Contains(botWide[target["outcome"]], name):
+		return true
+	case causes[target["alertname"]] == name:
+		return target["severity"] != critical
+	case name != target["alertname"], source["outcome"] != target["outcome"], source["window"] == "":
+		return false
+	default:
+		return windowClass(source["window"]) < windowClass(target["window"])
+	}
+}
+
+func TestAlertmanagerInhibitsRedundantAlerts(t *testing.T) {
+	config := shippedAlertmanagerConfig(t)
+	for name, cfg := range routingConfigs() {
+		t.Run(name, func(t *testing.T) {
+			var all []map[string]string
+			for _, a := range AlertRules(cfg) {
+				labelSet := firingLabels(a)
+				if labelSet["outcome"] != "" { // the segment alert fires separately for each of its two rates
+					labelSet["outcome"] = "abandoned"
+					all = append(all, maps.Clone(labelSet))
+					labelSet["outcome"] = "escalated"
+				}
+				all = append(all, labelSet)
+			}
+			for _, source := range all {
+				wholeJob := slices.Contains(exporterOutages, source["alertname"])
+				for _, target := range all {
+					want := shouldInhibit(source, target)
+					require.Equal(t, want, config.inhibits(source, target), "%s inhibits %s", source, target)
+					for label, value := range target {
+						if value == "one" && source[label] == "one" { // both alerts have this label
+							other := maps.Clone(target)
+							other[label] = "another"
+							require.Equal(t, want && wholeJob && label != "job", config.inhibits(source, other), "%s inhibits %s", source, other)
+						}
+					}
+				}
+			}
+		})
 	}
 }

@@ -18,14 +18,19 @@ route:
     - receiver: pager
       matchers: ['severity="critical"']
       continue: true
+      # vmalert fires an alert with window="now" up to two minutes after the alerts that it suppresses, so these alerts wait for it.
+      # Each of them gets its own group, because an alert that joins an existing group does not wait.
+      routes: &usual [{matchers: ['baseline="usual"'], group_by: ['...'], group_wait: 3m}]
     - receiver: operations
       matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"']
+      routes: *usual
     - receiver: assistant
       matchers: ['alertname="BotSegmentUnhealthy"']
       # A problem that affects many segments makes their alerts fire one after another. Collect them in few notifications.
       group_wait: 5m
       group_interval: 1h
     - receiver: assistant   # all other alerts, including critical alerts that also went to the pager
+      routes: *usual
 
 # One notification can cover several alerts, for example if a bot has the same problem on several channels. The notification
 # starts with the summary of the first alert. It also includes that alert's description and the summaries of the other alerts.
@@ -83,9 +88,20 @@ inhibit_rules:
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
     equal: [job, bot, channel]
-  # Some alerts have rules for several time windows. If more than one rule fires, the shorter window suppresses the longer windows.
+  # A drop in CSAT also lowers the weekly average, and users abandon a silent bot. Notify about such an effect only if you made it critical.
+  - source_matchers: ['alertname="BotCSATDropped"']
+    target_matchers: ['alertname="BotCSATLow"', 'severity!="critical"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname="BotSilent"']
+    target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
+    equal: [job, bot, channel]
+  # Some alerts have rules for several time windows. The rule with window="now" suppresses the others, so an incident sends one notification.
+  - source_matchers: ['alertname=~"Bot.*"', 'window="now"']
+    target_matchers: ['alertname=~"Bot.*"', 'window!="now"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+  # If an alert has no such rule, the shorter window suppresses the longer windows.
   # The three rules below cover windows of less than 20 minutes, of up to an hour, and of several hours.
-  - source_matchers: ['alertname=~"Bot.*"', 'window=~"now|1?[0-9]m"']
+  - source_matchers: ['alertname=~"Bot.*"', 'window=~"1?[0-9]m"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
     equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']

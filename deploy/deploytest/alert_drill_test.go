@@ -16,6 +16,7 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+	"sigs.k8s.io/yaml"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -45,7 +46,7 @@ func TestAlertDrill(t *testing.T) {
 	webhook := "\n    webhook_configs: [{url: \"" + hook.URL + "\", send_resolved: true}]\n"
 	alertmanager := proctest.Listening(program(proctest.Tool(t, "ALERTMANAGER"), "--storage.path="+dir+"/alerts", "--web.listen-address="+host+":0",
 		"--cluster.listen-address=", "--config.file="+put(filepath.Join(deploy, "alertmanager/alertmanager.yml"), "alertmanager.yml",
-			"group_wait: 30s", "group_wait: 1s", "group_interval: 5m", "group_interval: 5s",
+			"group_wait: 30s", "group_wait: 1s", "group_wait: 3m", "group_wait: 10s", "group_interval: 5m", "group_interval: 5s",
 			"- name: assistant\n", "- name: assistant"+webhook, "- name: operations\n", "- name: operations"+webhook)))
 
 	succeeds(t, root, "go", "run", "./cmd/bot-dashboards", "generate", "--out="+dir, "--config=deploy/deploytest/testdata/drill.yml")
@@ -55,7 +56,7 @@ func TestAlertDrill(t *testing.T) {
 	for _, file := range rules {
 		text := regexp.MustCompile(`(?m)^    interval: .*$`).ReplaceAllString(read(t, file), "    interval: 5s")
 		text = regexp.MustCompile(`offset 1d\b`).ReplaceAllString(text, "offset 2m")
-		require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+		require.NoError(t, os.WriteFile(file, shortenUsualRules(t, text), 0o600))
 	}
 	program(proctest.Tool(t, "PROMETHEUS"), "--storage.tsdb.path="+dir+"/series", "--web.listen-address="+host+":9090",
 		"--config.file="+put(filepath.Join(deploy, "prometheus/prometheus.yml"), "prometheus/prometheus.yml",
@@ -67,9 +68,10 @@ func TestAlertDrill(t *testing.T) {
 		fires []string // alerts that must fire for both bots
 	}{
 		{"80 % of chats ask for a human, ratings are low, and the provider of the models has an outage",
-			[]string{"--handover-share=0.8", "--csat-mean=1.8", "--model-error-share=0.7"}, []string{"BotCSATLow", "BotHandoverRateHigh", "BotModelErrorsHigh"}},
+			[]string{"--handover-share=0.8", "--csat-mean=1.8", "--model-error-share=0.7"},
+			[]string{"BotCSATDropped", "BotCSATLow", "BotHandoverRateHigh", "BotModelErrorsHigh"}},
 		{"the bots greet and do not answer, and nobody can ask for a human",
-			[]string{"--incident=silent-bot@2026-01-06T10:00:00Z/100h", "--incident=no-handover@2026-01-06T10:00:00Z/100h"}, []string{"BotHandoverFell", "BotSilent"}},
+			[]string{"--incident=silent-bot@2026-01-06T10:00:00Z/100h", "--incident=no-handover@2026-01-06T10:00:00Z/100h"}, []string{"BotChatsAbandoned", "BotHandoverFell", "BotSilent"}},
 		{"all is well", []string{"--model-error-share=0.01"}, nil},
 	} {
 		t.Log(traffic.what)
@@ -83,6 +85,37 @@ func TestAlertDrill(t *testing.T) {
 		proctest.Until(t, "these alerts fire: "+fmt.Sprint(want), func() bool { return slices.Equal(want, r.alerts()) }, func() string { return fmt.Sprint(r.alerts()) })
 		users.Kill()
 	}
+}
+
+// shortenUsualRules shortens the windows of the rules on usual values and of their incident rules,
+// because no setting changes these windows.
+func shortenUsualRules(t *testing.T, ruleFile string) []byte {
+	t.Helper()
+	var file struct {
+		Groups []struct {
+			Name     string           `json:"name"`
+			Interval string           `json:"interval"`
+			Rules    []map[string]any `json:"rules"`
+		} `json:"groups"`
+	}
+	require.NoError(t, yaml.UnmarshalStrict([]byte(ruleFile), &file))
+	window := regexp.MustCompile(`\[\d+[mhd]\]`)
+	for _, g := range file.Groups {
+		for _, r := range g.Rules {
+			expr := r["expr"].(string)
+			usual, incident := at(r, "labels", "baseline") == "usual", strings.Contains(expr, "ALERTS")
+			if usual {
+				r["for"] = "15s"
+			}
+			if usual || incident {
+				r["expr"] = window.ReplaceAllString(expr, "[1m]")
+				r["keep_firing_for"] = "20s"
+			}
+		}
+	}
+	text, err := yaml.Marshal(file)
+	require.NoError(t, err)
+	return text
 }
 
 // alertReceiver is a webhook receiver for Alertmanager.

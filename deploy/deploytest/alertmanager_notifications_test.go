@@ -129,7 +129,7 @@ func (in *inbox) next(t *testing.T) (where, text string) {
 func TestExampleNotificationsAreComplete(t *testing.T) {
 	var alerts []string
 	for _, a := range []struct{ name, severity, window, channel string }{
-		{"BotSilent", "critical", "10m", "web"}, {"BotSilent", "critical", "10m", "voice"}, {"BotSilent", "critical", "45m", "web"}, {"BotChatsAbandoned", "warning", "6h", "web"},
+		{"BotSilent", "critical", "10m", "web"}, {"BotSilent", "critical", "10m", "voice"}, {"BotSilent", "critical", "45m", "web"}, {"BotFallbackRateHigh", "warning", "6h", "web"},
 	} {
 		alerts = append(alerts, fmt.Sprintf(`{"labels": {"alertname": %q, "severity": %q, "window": %q, "channel": %q, "job": "j", "bot": "shop"}, "annotations": {
 			"summary": "%[1]s: shop on %[4]s has trouble.", "description": "Paste this.", "runbook_url": "https://example.com/%[1]s.md", "dashboard_url": "https://example.com/d/bot?var-bot=shop&var-channel=%[4]s"}}`,
@@ -147,8 +147,8 @@ func TestExampleNotificationsAreComplete(t *testing.T) {
 		where, text := in.next(t)
 		t.Logf("%s got\n%s", where, text)
 		name, channels := "BotSilent", []string{"voice", "web"}
-		if strings.Contains(text, "BotChatsAbandoned") {
-			name, channels = "BotChatsAbandoned", []string{"web"}
+		if strings.Contains(text, "BotFallbackRateHigh") {
+			name, channels = "BotFallbackRateHigh", []string{"web"}
 		}
 		if where == "pagerduty" {
 			require.Equal(t, "BotSilent", name, "only critical alerts may page")

@@ -5,7 +5,10 @@ rules:
   keep_firing: 20s
   alerts:
     BotHandoverRateHigh: {for: 15s, windows: [1m], above: 0.3, min_count: 20}
-    BotCSATLow: {for: 15s, window: 1m, below: 3.5, min_count: 10}
+    # BotCSATDropped would inhibit this alert if it were not critical.
+    BotCSATLow: {severity: critical, for: 15s, window: 1m, below: 3.5, min_count: 10}
     BotSilent: {window: 1m, min_count: 20}
+    # This alert fires through its rules on usual values. BotSilent would inhibit it if it were not critical.
+    BotChatsAbandoned: {severity: critical}
     BotHandoverFell: {for: 15s, window: 1m, min_count: 10}
     BotModelErrorsHigh: {for: 15s, windows: [1m], above: 0.2, min_count: 20}
