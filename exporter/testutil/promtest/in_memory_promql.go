@@ -82,6 +82,15 @@ func (h History) At(t testing.TB, expr string, at time.Time) promql.Vector {
 	return vector
 }
 
+// SamplesRead runs an instant query and returns the number of stored samples that it read.
+func (h History) SamplesRead(t testing.TB, expr string, at time.Time) int64 {
+	t.Helper()
+	q, err := engine.NewInstantQuery(t.Context(), h, nil, expr, at)
+	require.NoError(t, err, expr)
+	require.NoError(t, q.Exec(t.Context()).Err, expr)
+	return q.Stats().Samples.SamplesRead
+}
+
 // Over runs a range query.
 func (h History) Over(t testing.TB, expr string, from, until time.Time, step time.Duration) promql.Matrix {
 	t.Helper()
