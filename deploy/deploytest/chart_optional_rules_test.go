@@ -36,7 +36,7 @@ func TestChartLeavesOutTheSameRulesAsTheGenerator(t *testing.T) {
 	text := render(t, `prometheusRule: {enabled: true, optionalRecordingRules: false, grafanaUrl: "https://grafana.example.com"}`)
 	require.Regexp(t, sumAcrossRestarts, text)
 	restored := sumAcrossRestarts.ReplaceAllString(text, "max without (instance, pod) ($1)")
-	assert.Equal(t, want["spec"], ofKind(t, manifests(t, restored), "PrometheusRule")["spec"])
+	assert.Equal(t, want["spec"], chartRules(t, restored))
 }
 
 func TestDocumentedChartInstallLeavesOutOptionalRules(t *testing.T) {
@@ -63,4 +63,17 @@ func TestChartUpgradeKeepsRecordedSeries(t *testing.T) {
 			assert.Subset(t, recordLines(proctest.Run(t, helm(t, reused, values))), before, "with --reuse-values")
 		})
 	}
+}
+
+// chartRules returns a spec with the groups of all PrometheusRules in a rendered chart.
+func chartRules(t *testing.T, rendered string) manifest {
+	t.Helper()
+	var groups []any
+	for _, m := range manifests(t, rendered) {
+		if m["kind"] == "PrometheusRule" {
+			groups = append(groups, at(m, "spec", "groups").([]any)...)
+		}
+	}
+	require.NotEmpty(t, groups)
+	return manifest{"groups": groups}
 }

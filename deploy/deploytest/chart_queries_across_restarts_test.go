@@ -65,7 +65,7 @@ func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 				}
 				want = append(want, manifest{"labels": fmt.Sprintf(`{job=%q,bot="shop",channel="web"}`, job), "value": messages})
 			}
-			rules := ofKind(t, manifests(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}")), "PrometheusRule")["spec"]
+			rules := chartRules(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}"))
 			check := manifest{"expr": "round(job_bot_channel:bot_messages_user:increase1h)", "eval_time": "90m", "exp_samples": want}
 			test := manifest{
 				"rule_files": []string{"rules.yml"}, "evaluation_interval": "30m",

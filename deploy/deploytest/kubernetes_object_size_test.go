@@ -31,3 +31,13 @@ func TestObjectsFitKubernetesSizeLimits(t *testing.T) {
 		}
 	}
 }
+
+// The rules of earlier releases could be installed with "helm template | kubectl apply".
+func TestChartRulesFitClientSideApply(t *testing.T) {
+	all := manifests(t, render(t, "{prometheusRule: {enabled: true}, serviceMonitor: {enabled: true}}"))
+	for _, m := range all {
+		last, err := json.Marshal(m)
+		require.NoError(t, err)
+		assert.Less(t, len(last), maxAnnotations-4096, at(m, "metadata", "name"))
+	}
+}

@@ -34,8 +34,8 @@ type target struct {
 func TestRulesOfSeveralReleasesAgree(t *testing.T) {
 	var files []string
 	for _, values := range []string{"replicas: 2", "replicas: 1", "partitions: 2", "persistence: {enabled: false}"} {
-		rule := ofKind(t, manifests(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}")), "PrometheusRule")
-		text, err := yaml.Marshal(rule["spec"])
+		spec := chartRules(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}"))
+		text, err := yaml.Marshal(spec)
 		require.NoError(t, err)
 		files = append(files, string(text))
 	}
