@@ -236,7 +236,7 @@ func (e *Engine) updateCatchUp(pending uint64) {
 	if ended {
 		s.Remaining = owed
 		s.Reason = fmt.Sprintf("the stream has lost events that Prometheus has already scraped, so KPIs are hidden until the exporter has "+
-			"counted %s; to skip the wait, see deploy/docs/how-to/backup.md", countOf(owed, "more event"))
+			"counted %s; to skip the wait, see deploy/docs/how-to/recovery.md", countOf(owed, "more event"))
 		if !s.shortfallLogged {
 			s.shortfallLogged = true
 			e.log.Warn("stream has lost events that were already scraped; hiding KPIs until the same number of new events is counted",

@@ -65,7 +65,7 @@ func wrapRestoreError(err error) error {
 // the streams of an embedded NATS server, which are still needed.
 const RecountHint = "to recount the events that are still in the stream, stop the exporter, move the checkpoint-* files out of the " +
 	"checkpoints directory under --storage.path, change the exporter's job name in Prometheus, and start the exporter; " +
-	"recounting loses all data from events that the stream has already deleted (see deploy/docs/how-to/backup.md)"
+	"recounting loses all data from events that the stream has already deleted (see deploy/docs/how-to/recovery.md)"
 
 // Store persists checkpoints and the scrape watermark, which is the stream position of the last
 // scrape. SetWatermark may run concurrently with the other methods. All other methods must be

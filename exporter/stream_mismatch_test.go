@@ -313,7 +313,7 @@ func TestMismatchErrorNamesRemedy(t *testing.T) {
 	} {
 		t.Run(field, func(t *testing.T) {
 			err := &stream.Mismatch{Field: field, Want: "old", Have: "new"}
-			require.EqualError(t, err, "stream does not match the checkpoint ("+field+"): "+want+"; see deploy/docs/how-to/backup.md")
+			require.EqualError(t, err, "stream does not match the checkpoint ("+field+"): "+want+"; see deploy/docs/how-to/recovery.md")
 		})
 	}
 }

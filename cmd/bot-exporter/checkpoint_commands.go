@@ -119,7 +119,7 @@ func describeBackup(w io.Writer, info storage.BackupInfo) {
 func restoreCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := checkpointClause(app).Command("restore", "Restore a backup or a checkpoint file.\n\n"+
 		"Stop the exporter first. The restored file becomes the newest checkpoint in the data directory, so the exporter resumes "+
-		"from it at the next start. See deploy/docs/how-to/backup.md for the full procedure.")
+		"from it at the next start. See deploy/docs/how-to/recovery.md for the full procedure.")
 	file := cmd.Arg("file", "Backup or checkpoint file to restore. Use - for standard input.").Required().String()
 	dir := cmd.Flag("storage.path", "Data directory of the exporter. The exporter must be stopped.").Default("data").String()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {

@@ -36,7 +36,9 @@ func TestClusterAcceptsChartAndManifests(t *testing.T) {
 		require.Error(t, err)
 		assert.Contains(t, string(out), "would violate PodSecurity")
 	})
-	t.Run("restore pod", func(t *testing.T) { c.apply(t, c.namespace(t), filename(t, restoringPod(t))) })
+	t.Run("maintenance pod", func(t *testing.T) {
+		c.apply(t, c.namespace(t), "--filename="+deploy+"/kubernetes/maintenance-pod.yaml")
+	})
 	t.Run("kustomize", func(t *testing.T) {
 		built := func(dir string) string {
 			return filename(t, succeeds(t, ".", proctest.Tool(t, "KUSTOMIZE"), filepath.Join(deploy, dir)))

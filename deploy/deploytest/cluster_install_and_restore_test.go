@@ -72,7 +72,10 @@ func block(t *testing.T, page, text string) string {
 	return ""
 }
 
-const chartPage = "deploy/helm/bot-exporter/README.md"
+const (
+	chartPage     = "deploy/helm/bot-exporter/README.md"
+	manifestsPage = "deploy/kubernetes/README.md"
+)
 
 // startPublishing starts a simulator that publishes the given number of events.
 func (i *installation) startPublishing(events int) *proctest.Process {
@@ -186,12 +189,25 @@ func TestClusterRestore(t *testing.T) {
 // backUpAndRestore takes a backup, publishes more events and then restores the backup.
 func (i *installation) backUpAndRestore() {
 	i.t.Helper()
-	const page = "deploy/docs/how-to/backup.md"
-	i.paste(block(i.t, page, "/usr/bin/bot-exporter checkpoint backup"))
+	i.paste(block(i.t, "deploy/"+backupGuide, "/usr/bin/bot-exporter checkpoint backup"))
 	i.publish(100)
-	// The manifest ends with the indentation of its list item, and END must start a line.
-	i.paste("cat > state.yaml <<'END'\n" + restoringPod(i.t) + "\nEND\n")
-	i.paste(block(i.t, page, "scale statefulset bot-exporter --replicas=0"))
-	require.Regexp(i.t, `(?m)^/data/checkpoints/checkpoint-\d+-\d+\.snap$`, i.paste(block(i.t, page, "attach -i")))
-	i.paste(block(i.t, page, "scale statefulset bot-exporter --replicas=1"))
+	i.paste(block(i.t, manifestsPage, "scale statefulset bot-exporter --replicas=0"))
+	i.restoreOnto("data-bot-exporter-0")
+	i.paste(block(i.t, manifestsPage, "scale statefulset bot-exporter --replicas=1"))
+}
+
+// restoreOnto starts the maintenance pod on a volume claim, runs the documented example for each of
+// its containers, and deletes the pod. The first example restores backup.tar.
+func (i *installation) restoreOnto(claim string) {
+	i.t.Helper()
+	start := strings.NewReplacer(
+		"claim=data-bot-exporter-0", "claim="+claim,
+		// The cluster cannot pull images, and its pause image is built from BusyBox.
+		"| kubectl", "| sed 's|image: busybox.*|image: localhost/pause:1|' | kubectl",
+	).Replace(block(i.t, manifestsPage, "maintenance-pod.yaml"))
+	i.paste(start)
+	restored := i.paste(block(i.t, manifestsPage, "checkpoint restore"))
+	require.Regexp(i.t, `(?m)^/data/checkpoints/checkpoint-\d+-\d+\.snap$`, restored)
+	i.paste(block(i.t, manifestsPage, "-c shell"))
+	i.paste(block(i.t, manifestsPage, "delete pod bot-exporter-maintenance"))
 }

@@ -29,6 +29,9 @@ func TestClusterSecondReplicaHasFullHistory(t *testing.T) {
 		i.dropOldMessages()
 		for _, step := range steps {
 			i.paste(step)
+			if strings.Contains(step, "volumeClaimTemplates") { // the next step links to the maintenance pod
+				i.restoreOnto("data-bot-exporter-1")
+			}
 		}
 		i.publish(100)
 		i.waitForCount(2)

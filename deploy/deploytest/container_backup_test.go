@@ -4,37 +4,53 @@ import (
 	"bytes"
 	"os/exec"
 	"regexp"
+	"slices"
+	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// restoringPod returns the manifest of the restore pod from deploy/docs/how-to/backup.md.
-func restoringPod(t *testing.T) string {
+// maintenancePod returns the shipped maintenance pod.
+func maintenancePod(t *testing.T) manifest {
 	t.Helper()
-	page := regexp.MustCompile("(?s)### Restore in Kubernetes\n.*?```yaml\n(.*?)```").FindStringSubmatch(read(t, deploy+"/docs/how-to/backup.md"))
-	require.NotNil(t, page)
-	return page[1]
+	return ofKind(t, manifests(t, read(t, deploy+"/kubernetes/maintenance-pod.yaml")), "Pod")
 }
 
-// A backup from a running container is restored onto another volume with the restore pod from
-// deploy/docs/how-to/backup.md. That pod must need no more privileges than the chart's pods.
-func TestContainerBackup(t *testing.T) {
-	const from, claim = "data-bot-exporter-1", "data-bot-exporter-0" // deploy/docs/how-to/backup.md restores onto the volume data-bot-exporter-0
-	var pod manifest
-	require.NoError(t, yaml.Unmarshal([]byte(restoringPod(t)), &pod))
-	spec := pod["spec"].(manifest)
-	c := spec["containers"].([]any)[0].(manifest)
-	set := ofKind(t, manifests(t, proctest.Run(t, helm(t, chart, ""))), "StatefulSet")
-	allowed := at(set, "spec", "template", "spec").(manifest)
-	assert.Subset(t, allowed["securityContext"], spec["securityContext"])
-	assert.Equal(t, at(allowed["containers"].([]any)[0], "securityContext"), c["securityContext"])
+// maintenanceArguments returns the arguments of the maintenance pod's bot-exporter container.
+func maintenanceArguments(t *testing.T) []string {
+	t.Helper()
+	first := list(at(maintenancePod(t), "spec", "containers"))[0]
+	return arguments(t, first.(manifest))
+}
 
+func TestMaintenancePodNeedsNoMorePrivilegesThanTheChart(t *testing.T) {
+	conform(t, read(t, deploy+"/kubernetes/maintenance-pod.yaml"))
+	pod := maintenancePod(t)
+	set := ofKind(t, manifests(t, proctest.Run(t, helm(t, chart, ""))), "StatefulSet")
+	allowed := at(set, "spec", "template", "spec")
+	assert.Equal(t, at(allowed, "securityContext"), at(pod, "spec", "securityContext"))
+	exporter := list(at(allowed, "containers"))[0]
+	for _, c := range list(at(pod, "spec", "containers")) {
+		assert.Equal(t, at(exporter, "securityContext"), at(c, "securityContext"), at(c, "name"))
+	}
+}
+
+// The pod's first container must keep running for as long as its standard input is open.
+func TestMaintenancePodWaitsForInput(t *testing.T) {
+	command := "bot-exporter " + strings.Join(maintenanceArguments(t), " ")
+	out := pasted(t, "sleep 2 | timeout 1 "+command+"; echo status $?\n", pathWithProgram(t))
+	assert.Contains(t, out, "status 124", "the command must still be running when the timeout ends it")
+}
+
+// A backup from a running container is restored onto another volume, with the container of the
+// maintenance pod and the command from the manifests' README.
+func TestContainerBackup(t *testing.T) {
+	const from, claim = "data-bot-exporter-1", "data-bot-exporter-0"
 	b := newBroker(t)
 	for _, name := range []string{from, claim} {
 		podman(t, "volume", "create", name)
@@ -56,9 +72,14 @@ func TestContainerBackup(t *testing.T) {
 	other := up(claim) // this exporter generates its own pseudonymization key
 	other.waitForCount(t, 500)
 	require.Equal(t, 0, other.Stop(syscall.SIGTERM))
-	args := []string{"run", "--rm", "--interactive", "--read-only", "--cap-drop=all", "--security-opt=no-new-privileges", "--volume=" + claim + ":/data", exporterImage}
-	// Use "podman run", because "podman kube play" cannot pass the backup on standard input.
-	restore := exec.Command(proctest.Tool(t, "PODMAN"), append(args, arguments(t, c)...)...)
+	// Use "podman run", because "podman kube play" cannot keep standard input open.
+	const pod = "bot-exporter-maintenance"
+	podman(t, slices.Concat([]string{"run", "--detach", "--interactive", "--name=" + pod, "--network=none", "--read-only", "--cap-drop=all",
+		"--security-opt=no-new-privileges", "--volume=" + claim + ":/data", exporterImage}, maintenanceArguments(t))...)
+	t.Cleanup(func() { podman(t, "rm", "--force", "--ignore", "--time=0", pod) })
+	_, command, _ := strings.Cut(block(t, manifestsPage, "checkpoint restore"), " -- ")
+	command, _, _ = strings.Cut(command, " < ")
+	restore := exec.Command(proctest.Tool(t, "PODMAN"), append([]string{"exec", "--interactive", pod}, strings.Fields(command)...)...)
 	restore.Stdin = bytes.NewReader(backup)
 	assert.Regexp(t, `^/data/checkpoints/checkpoint-\d+-0*500\.snap\n$`, proctest.Run(t, restore))
 

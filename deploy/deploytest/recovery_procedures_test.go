@@ -55,17 +55,50 @@ func forEachServer(t *testing.T, run func(t *testing.T, kind, shell string)) {
 	}
 }
 
-// recoveryStep returns the shell block that contains text in a section of the backup guide. The
-// package's data directory is replaced with DIR.
-func recoveryStep(t *testing.T, title, text string) string {
+// The guides for backups and for recovery, relative to the deploy directory.
+const (
+	backupGuide   = "docs/how-to/backup.md"
+	recoveryGuide = "docs/how-to/recovery.md"
+)
+
+// guideStep returns the shell block that contains text in a section of a guide. The package's data
+// directory is replaced with DIR.
+func guideStep(t *testing.T, guide, title, text string) string {
 	t.Helper()
-	for _, block := range section(t, "docs/how-to/backup.md", title) {
+	for _, block := range section(t, guide, title) {
 		if strings.Contains(block, text) {
 			return strings.ReplaceAll(block, "/var/lib/bot-exporter", "DIR")
 		}
 	}
 	require.Failf(t, "missing step", "section %q has no shell block that contains %q", title, text)
 	return ""
+}
+
+// recoveryStep returns a shell block of the recovery guide, as guideStep does.
+func recoveryStep(t *testing.T, title, text string) string {
+	t.Helper()
+	return guideStep(t, recoveryGuide, title, text)
+}
+
+// backupStep returns the shell block that writes backup.tar, as guideStep does.
+func backupStep(t *testing.T) string {
+	t.Helper()
+	return guideStep(t, backupGuide, "Back up", "checkpoint backup --storage.path")
+}
+
+// backUpAndRestoreServer follows the guides to back up and restore a single server, including its
+// configuration, its stream and Prometheus.
+func (m *machine) backUpAndRestoreServer() {
+	m.t.Helper()
+	for _, title := range []string{"Back up", "Back up the stream"} {
+		for _, block := range section(m.t, backupGuide, title) {
+			if !strings.HasPrefix(block, "kubectl") {
+				m.paste(block)
+			}
+		}
+	}
+	m.paste(section(m.t, recoveryGuide, "Restore a single server")[0])
+	m.paste(block(m.t, "deploy/"+recoveryGuide, "systemctl start bot-exporter"))
 }
 
 // After the documented restore of a stream, the exporter must resume by itself and count nothing
@@ -92,9 +125,9 @@ func TestRestoreAfterLosingDataDirectory(t *testing.T) {
 			start = "begin --on-stream-mismatch=rebase; kpis > after; diff backed-up after"
 		}
 		pasted(t, shell+`begin; send 500; applied 500; end; begin; kpis > backed-up
-`+recoveryStep(t, "Back up", "checkpoint backup --storage.path")+`
+`+backupStep(t)+`
 send 200; applied 700; kpis > latest; end; rm -r data/*
-`+recoveryStep(t, "Restore with systemd", "checkpoint restore")+start+"; end\n")
+`+recoveryStep(t, "Restore a backup", "checkpoint restore")+start+"; end\n")
 	})
 }
 
@@ -114,15 +147,17 @@ mv DIR/checkpoints/checkpoint-* .; rm -f DIR/checkpoints/shown; begin; applied 1
 // new events must be counted.
 func TestRecoveryFromFutureTimestampsKeepsCounts(t *testing.T) {
 	step := func(text string) string { return recoveryStep(t, "Recover from a clock that was ahead", text) }
+	restore := recoveryStep(t, "Restore a backup", "checkpoint restore")
+	changeJob := "systemctl() { :; }\n" + recoveryStep(t, "Change the Prometheus job name", "checkpoints/shown")
 	forEachServer(t, func(t *testing.T, kind, shell string) {
 		replace := "broker\n" + step("nats stream rm") + "ends $broker\n"
 		if kind == "embedded" {
 			replace = step("old-nats")
 		}
 		pasted(t, shell+`begin; send 500; applied 500; end; begin; kpis > before
-`+recoveryStep(t, "Back up", "checkpoint backup --storage.path")+`
+`+backupStep(t)+`
 send 200; applied 700; end
-`+step("checkpoint restore")+replace+step("rm -f /var/lib/bot-exporter/checkpoints/shown")+`
+`+restore+replace+changeJob+`
 begin --on-stream-mismatch=rebase; kpis > after; diff before after
 send 100; applied 100; kpis > more; end
 begin; kpis > after; diff more after; end

@@ -108,6 +108,6 @@ func (m *Mismatch) Error() string {
 		subject = "the subject filter"
 		remedy = "change --nats.subjects back, or restart with --on-stream-mismatch=reset to discard the totals"
 	}
-	return fmt.Sprintf("stream does not match the checkpoint (%s): %s is %s, expected %s; %s; see deploy/docs/how-to/backup.md",
+	return fmt.Sprintf("stream does not match the checkpoint (%s): %s is %s, expected %s; %s; see deploy/docs/how-to/recovery.md",
 		m.Field, subject, m.Have, m.Want, remedy)
 }

@@ -93,7 +93,7 @@ config: {}
 # -- IANA time zone, such as Europe/Rome. It determines the weekday and hour of each event, and when a day ends.
 timeZone: UTC
 # -- What to do if the stream does not match the checkpoint, for example because the stream was replaced or lost its
-# newest messages: resume, halt, rebase or reset. See "Resolve a stream mismatch" in deploy/docs/how-to/backup.md.
+# newest messages: resume, halt, rebase or reset. See "Resolve a stream mismatch" in deploy/docs/how-to/recovery.md.
 onStreamMismatch: resume
 # -- Maximum time between checkpoints, which are snapshots of the exporter's state. After a crash, the exporter loads
 # the last checkpoint and replays the events that followed it.
