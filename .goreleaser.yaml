@@ -89,6 +89,8 @@ nfpms:
         dst: /usr/share/bot-exporter/thresholds.yml
       - src: deploy/alertmanager/alertmanager.yml
         dst: /usr/share/bot-exporter/alertmanager.yml
+      - src: deploy/alertmanager/email.yml
+        dst: /usr/share/bot-exporter/alertmanager-email.yml
       - src: deploy/grafana/dashboards
         dst: /usr/share/bot-exporter/dashboards
         type: tree

@@ -87,7 +87,7 @@ func TestSystemdUnitsAreConsistent(t *testing.T) {
 	stop, err := time.ParseDuration(valueOf(t, exporter, "TimeoutStopSec"))
 	require.NoError(t, err)
 	assert.Greater(t, stop, maxShutdownTime)
-	assert.NotContains(t, read(t, filepath.Join(deploy, singleServerGuide)), " var/lib/"+valueOf(t, exporter, "StateDirectory"), "this path is a symbolic link, so tar would not archive the data")
+	assert.NotContains(t, read(t, filepath.Join(deploy, backupGuide)), " var/lib/"+valueOf(t, exporter, "StateDirectory"), "this path is a symbolic link, so tar would not archive the data")
 }
 
 // The examples in the systemd files must work: each referenced credential is loaded, and the NATS

@@ -13,7 +13,6 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -23,6 +22,7 @@ const (
 	installGuide      = "docs/how-to/install.md"
 	singleServerGuide = "docs/how-to/single-server.md"
 	replicaGuide      = "docs/how-to/high-availability.md"
+	natsGuide         = "nats/README.md"
 )
 
 // buildPackages builds the release packages into a directory of the machine.
@@ -98,9 +98,9 @@ func TestPackageScripts(t *testing.T) {
 	}
 }
 
-// The single-server guide must work as pasted on a minimal Debian, from installing the package to
-// moving to a standalone NATS server. The counts must survive every step, crashes and package
-// replacements.
+// The single-server guide must work as pasted on a minimal Debian, and so must the procedures that
+// follow it: backing up, restoring and moving to a separate NATS server. The counts must survive
+// every step, crashes and package replacements.
 func TestOneMachineGuideWorksAsPasted(t *testing.T) {
 	m := newMachine(t)
 	m.buildPackages("root")
@@ -129,6 +129,7 @@ func TestOneMachineGuideWorksAsPasted(t *testing.T) {
 			m.reboot()
 			m.checkUserMessages(sent)
 			m.checkCrashRecovery()
+			m.run("sed", "-i", "s/group_wait: 30s/group_wait: 1s/", "/usr/share/bot-exporter/alertmanager-email.yml") // avoid waiting for the email
 			mailbox := m.listen("127.0.0.1:25")
 			go func() { mails <- receiveMail(mailbox) }()
 		},
@@ -140,18 +141,14 @@ func TestOneMachineGuideWorksAsPasted(t *testing.T) {
 		"Set up Grafana dashboards": func() {
 			assert.Contains(t, m.run("cat", "/etc/grafana/provisioning/dashboards/virtual-assistant.yaml"), " path: /var/lib/grafana/dashboards/virtual-assistant\n")
 			assert.Contains(t, m.run("ls", "/var/lib/grafana/dashboards/virtual-assistant/"), "bot-overview.json\n")
-		},
-		"Back up and restore the server": send,
-		"Move to a separate NATS server": func() {
-			send()
-			m.waitForScrapes("bot-exporter", "bot-exporter-receive")
+			assert.Contains(t, m.run("cat", "/etc/grafana/provisioning/datasources/prometheus.yaml"), " url: http://127.0.0.1:9090\n")
 		},
 	}
 	for section := range strings.SplitSeq(read(t, filepath.Join(deploy, singleServerGuide)), "\n## ") {
 		title, text, _ := strings.Cut(section, "\n")
 		for _, block := range blocksIn(text) {
 			if block != "make package\n" && !strings.Contains(block, "apt.grafana.com") { // both need the network
-				m.paste(strings.Replace(block, "group_wait: 30s", "group_wait: 1s", 1)) // avoid waiting 30 seconds for the email
+				m.paste(block)
 			}
 		}
 		if check := then[title]; check != nil {
@@ -160,6 +157,14 @@ func TestOneMachineGuideWorksAsPasted(t *testing.T) {
 		}
 	}
 	require.Empty(t, then, "the guide lacks these sections")
+
+	m.backUpAndRestoreServer()
+	send()
+	for _, block := range section(t, natsGuide, "Move to a separate server") {
+		m.paste(block)
+	}
+	send()
+	m.waitForScrapes("bot-exporter", "bot-exporter-receive")
 
 	var alert *mail.Message
 	m.Until("an alert arrives by email", func() bool {
@@ -176,25 +181,6 @@ func TestOneMachineGuideWorksAsPasted(t *testing.T) {
 	m.checkRestoreAsRoot()
 	m.checkUserMessages(sent)
 	m.checkPackageReplacement(sent)
-}
-
-// The single-server guide shows complete configuration files. The parts that it copies from the
-// shipped files must stay the same as in those files.
-func TestSingleServerGuideMatchesShippedFiles(t *testing.T) {
-	blocks := strings.Join(shellBlocks(t, "deploy/"+singleServerGuide), "")
-	written := func(path string) (file map[string]any) {
-		m := regexp.MustCompile(`(?ms)^cat > ` + regexp.QuoteMeta(path) + ` <<'?END'?\n(.*?)^END$`).FindStringSubmatch(blocks)
-		require.NotNil(t, m, "the guide must write %s", path)
-		require.NoError(t, yaml.Unmarshal([]byte(strings.ReplaceAll(m[1], "127.0.0.1:9090", "prometheus:9090")), &file))
-		return file
-	}
-	var alertmanager, datasource map[string]any
-	decode(t, deploy+"/alertmanager/alertmanager.yml", &alertmanager)
-	for _, key := range []string{"route", "inhibit_rules"} {
-		assert.Equal(t, alertmanager[key], written("/etc/prometheus/alertmanager.yml")[key], key)
-	}
-	decode(t, deploy+"/grafana/provisioning/datasources/prometheus.yaml", &datasource)
-	assert.Equal(t, datasource, written("/etc/grafana/provisioning/datasources/prometheus.yaml"))
 }
 
 // checkCrashRecovery kills and freezes the exporter, and checks that systemd restarts it.

@@ -41,7 +41,19 @@ func TestPartitionsKeepTheirNames(t *testing.T) {
 }
 
 func TestAlertmanagerConfiguration(t *testing.T) {
-	succeeds(t, ".", proctest.Tool(t, "AMTOOL"), "check-config", filepath.Join(deploy, "alertmanager/alertmanager.yml"))
+	succeeds(t, filepath.Join(deploy, "alertmanager"), proctest.Tool(t, "AMTOOL"), "check-config", "alertmanager.yml", "email.yml")
+}
+
+// Alertmanager cannot include one file in another, so email.yml has a copy of the route and the
+// inhibit rules. The routing tests read only alertmanager.yml.
+func TestEmailConfigurationRoutesLikeTheExample(t *testing.T) {
+	var example, email map[string]any
+	decode(t, filepath.Join(deploy, "alertmanager/alertmanager.yml"), &example)
+	decode(t, filepath.Join(deploy, "alertmanager/email.yml"), &email)
+	for _, key := range []string{"route", "inhibit_rules"} {
+		require.NotEmpty(t, example[key], key)
+		assert.Equal(t, example[key], email[key], "copy %s from alertmanager.yml to email.yml", key)
+	}
 }
 
 func TestReleaseConfiguration(t *testing.T) {

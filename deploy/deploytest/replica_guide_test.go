@@ -112,11 +112,13 @@ func TestReplicaGuideWorksAsPasted(t *testing.T) {
 	first.write("etc/hosts", "127.0.0.1 localhost\n127.0.0.2 second.example.org\n")
 	second.write("etc/hosts", "127.0.0.1 localhost\n127.0.0.3 nats.example.org\n")
 	first.boot()
-	for _, title := range []string{"Install the package", "Set up Prometheus and email alerts", "Move to a separate NATS server"} {
-		for _, block := range section(t, singleServerGuide, title) {
-			if !strings.Contains(block, "/etc/bot-exporter/tokens") { // this test follows the guide without a token
-				first.paste(block)
-			}
+	setup := section(t, singleServerGuide, "Install the package")
+	setup = append(setup, section(t, singleServerGuide, "Set up Prometheus and email alerts")...)
+	setup = append(setup, section(t, natsGuide, "Move to a separate server")...)
+	for _, block := range setup {
+		// The package is already built, and this test follows the guides without a token.
+		if block != "make package\n" && !strings.Contains(block, "/etc/bot-exporter/tokens") {
+			first.paste(block)
 		}
 	}
 	soon := func() { // shorten the scrape and evaluation intervals

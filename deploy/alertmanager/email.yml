@@ -1,0 +1,80 @@
+# Alertmanager configuration that sends all bot-exporter alerts to one email address.
+#
+# Set smtp_smarthost, smtp_from and "to" below. To notify separate teams, or to use Slack, Microsoft Teams, PagerDuty or a
+# webhook, see alertmanager.yml, which the package installs in /usr/share/bot-exporter.
+global:
+  smtp_smarthost: "localhost:25"   # host and port of your SMTP server
+  smtp_from: "alerts@example.org"
+  # If your SMTP server requires authentication, set smtp_require_tls to true and fill in the two lines after it.
+  smtp_require_tls: false
+  # smtp_auth_username: "alerts@example.org"
+  # smtp_auth_password: "PASSWORD"
+
+receivers:
+  - name: assistant
+    email_configs: &mail
+      - to: "you@example.org"
+        send_resolved: true
+        headers:
+          Subject: '{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ (index (or .Alerts.Firing .Alerts) 0).Annotations.summary }}'
+        html: |
+          {{ range or .Alerts.Firing .Alerts }}
+          <p>{{ if eq .Status "resolved" }}Resolved: {{ end }}{{ .Annotations.summary }}
+          {{ with .Annotations.description }}<br>{{ . }}{{ end }}
+          {{ with .Annotations.runbook_url }}<br><a href="{{ . }}">What to do</a>{{ end }}
+          {{ with .Annotations.dashboard_url }}| <a href="{{ . }}">Dashboard</a>{{ end }}</p>
+          {{ end }}
+  - name: operations
+    email_configs: *mail
+  - name: pager
+
+# The route and the inhibit rules are the same as in alertmanager.yml, whose comments explain them.
+route:
+  receiver: assistant
+  group_by: [alertname, job, bot]
+  group_wait: 30s
+  group_interval: 5m
+  repeat_interval: 12h
+  routes:
+    - receiver: pager
+      matchers: ['severity="critical"']
+      continue: true
+      routes: &usual [{matchers: ['baseline="usual"'], group_by: ['...'], group_wait: 3m}]
+    - receiver: operations
+      matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"']
+      routes: *usual
+    - receiver: assistant
+      matchers: ['alertname="BotSegmentUnhealthy"']
+      group_wait: 5m
+      group_interval: 1h
+    - receiver: assistant
+      routes: *usual
+
+inhibit_rules:
+  - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"']
+    target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
+    equal: [job]
+  - source_matchers: ['alertname="BotHandoverRateHigh"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname="BotCSATDropped"']
+    target_matchers: ['alertname="BotCSATLow"', 'severity!="critical"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname="BotSilent"']
+    target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname=~"Bot.*"', 'window="now"']
+    target_matchers: ['alertname=~"Bot.*"', 'window!="now"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+  - source_matchers: ['alertname=~"Bot.*"', 'window=~"1?[0-9]m"']
+    target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+  - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']
+    target_matchers: ['alertname=~"Bot.*"', 'window!~"now|[0-9]+m|1h"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+  - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+h"']
+    target_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+d|last week"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
