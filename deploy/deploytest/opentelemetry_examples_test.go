@@ -59,6 +59,19 @@ func TestExampleAgentsWorkAsPasted(t *testing.T) {
 	}
 }
 
+// TestDocsWorkAsPasted has no package registry, so it skips the LangGraph steps of the guide. They must
+// stay the same as in the tutorial, which TestExampleAgentsWorkAsPasted runs.
+func TestTracingGuideMatchesTheTutorial(t *testing.T) {
+	guide := read(t, filepath.Join(root, "deploy/docs/how-to/send-traces.md"))
+	tutorial := read(t, filepath.Join(root, "deploy/docs/tutorials/monitor-an-agent.md"))
+	require.Subset(t, packages(t, tutorial, "pip install -q"), packages(t, guide, "pip install"))
+
+	config := regexp.MustCompile(`config = .*`).FindString(guide)
+	require.NotEmpty(t, config, "the guide must show the config of a LangGraph run")
+	withIDs := strings.NewReplacer(": chat", `: "c-1"`, ": user", `: "u-1"`).Replace(config)
+	require.Contains(t, tutorial, withIDs)
+}
+
 // fetchPython downloads the packages that a block installs with pip, and returns the environment
 // variables that make pip use them.
 func fetchPython(t *testing.T, block string) []string {

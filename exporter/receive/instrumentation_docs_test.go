@@ -23,7 +23,7 @@ import (
 // from a recording.
 type instrumentationNote struct {
 	Library, Language string
-	Setup             string // heading in deploy/docs/how-to/send-traces.md; empty if no extra settings are needed
+	Setup             string // heading in deploy/docs/reference/frameworks.md; empty if no extra settings are needed
 	Gaps              string // data that the instrumentation does not send
 }
 
@@ -69,7 +69,7 @@ func TestCompatibilityTableInDocsIsCurrent(t *testing.T) {
 	for _, row := range rows {
 		table.WriteString("| " + strings.Join(row, " | ") + " |\n")
 	}
-	golden.GeneratedSection(t, "../../deploy/docs/reference/traces.md", "instrumentations", table.String())
+	golden.GeneratedSection(t, "../../deploy/docs/reference/frameworks.md", "instrumentations", table.String())
 }
 
 // The table of chat senders lists the values that the tests of package traces compare for each
@@ -99,7 +99,7 @@ func TestChatTableInDocsIsCurrent(t *testing.T) {
 		rows = append(rows, fmt.Sprintf("| %s | %s | %s | %s |\n", recorded.Docs.Sender, strings.Join(counted, ", "), recorded.Docs.Setup, recorded.Docs.Gaps))
 	}
 	slices.SortFunc(rows, func(a, b string) int { return cmp.Compare(strings.ToLower(a), strings.ToLower(b)) })
-	golden.GeneratedSection(t, "../../deploy/docs/reference/traces.md", "chats",
+	golden.GeneratedSection(t, "../../deploy/docs/reference/frameworks.md", "chats",
 		"| Sender | Counted | Setup | Known gaps |\n| --- | --- | --- | --- |\n"+strings.Join(rows, ""))
 }
 
@@ -170,13 +170,13 @@ func testedVersions(packages []string) string {
 	return strings.Join(list, ", ")
 }
 
-// setupLink returns a link to a heading of the setup guide, or "" if the heading is empty.
+// setupLink returns a link to a heading on the same page as the table, or "" if the heading is empty.
 func setupLink(heading string) string {
 	if heading == "" {
 		return ""
 	}
 	anchor := regexp.MustCompile(`[^a-z0-9 ]`).ReplaceAllString(strings.ToLower(heading), "")
-	return "[Instructions](../how-to/send-traces.md#" + strings.ReplaceAll(anchor, " ", "-") + ")"
+	return "[Instructions](#" + strings.ReplaceAll(anchor, " ", "-") + ")"
 }
 
 func unmarshalFile(t *testing.T, path string, into any) {

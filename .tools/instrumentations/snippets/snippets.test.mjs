@@ -1,4 +1,4 @@
-// Runs the code in deploy/docs/how-to/send-traces.md with the real SDKs, against bot-exporter and a mock tracing backend.
+// Runs the code in the manual's pages on traces with the real SDKs, against bot-exporter and a mock tracing backend.
 // The snippets use fixed ports, so "make check-snippets" runs this file in its own network namespace. BOT_EXPORTER holds
 // the path of bot-exporter. OTELCOL holds the path of an OpenTelemetry Collector that includes the otlp_http exporter.
 //
@@ -12,8 +12,9 @@ import {setTimeout} from 'node:timers/promises'
 import {promisify} from 'node:util'
 import {traces} from '../otlp.mjs'
 
-const page = readFileSync('../../../deploy/docs/how-to/send-traces.md', 'utf8')
-const blocks = [...page.matchAll(/^```\w+\n(.*?)^```$/gms)].map(match => match[1])
+const deployFile = path => readFileSync(`../../../deploy/${path}`, 'utf8')
+const pages = deployFile('docs/how-to/send-traces.md') + deployFile('docs/reference/frameworks.md')
+const blocks = [...pages.matchAll(/^```\w+\n(.*?)^```$/gms)].map(match => match[1])
 const folder = mkdtempSync('build/run'), token = '0123456789abcdef0123456789abcdef', backend = 'http://127.0.0.1:4400'
 
 // snippet returns the only code block that contains the text. If the text starts with "=", the rest must be the whole block.
@@ -110,7 +111,7 @@ const withBackend = {
     return [otlp, `${folder}/agent`]
   },
   'collector': async () => {
-    const config = snippet('otlp_http/bot_exporter').replace('http://backend.example:4318', backend)
+    const config = deployFile('otel-collector.yaml').replace('http://backend.example:4318', backend)
     // A minimal build of the Collector cannot read files or environment variables.
     start(process.env.OTELCOL, `--config=yaml:${config.replace('${env:RECEIVER_TOKEN}', token)}`)
     await eventually(() => fetch('http://127.0.0.1:4319'))

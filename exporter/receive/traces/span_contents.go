@@ -109,7 +109,8 @@ func (in *contents) addWork(next *contents) {
 }
 
 // replyRank says how likely a span is to have produced the reply rather than, for example, a title.
-// Ranks are compared element by element.
+// Ranks are compared element by element. They prefer, in this order, an agent to a lone LLM call, a
+// span that uses tools, a longer history, and a streamed response.
 type replyRank [4]int32
 
 func (n *node) replyRank() (rank replyRank) {

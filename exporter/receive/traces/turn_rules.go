@@ -9,8 +9,27 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// This file decides which turn a span belongs to. The functions follow the order of the rules in
-// deploy/docs/reference/traces.md, which explains them with examples.
+// This file decides which turn a span belongs to. The spans of a trace are examined from the outside
+// in, and in the order of their start times. For each span, the first rule that applies decides:
+//
+//  1. A span inside a turn belongs to that turn ([node.enclosingTurn]).
+//  2. A span whose parent has not arrived belongs to the turn of its previous sibling, if the gap
+//     between them is shorter than minUserPause ([node.continuedTurn]).
+//  3. A span without a conversation ID can take the ID of the LLM calls inside it, or of its HTTP
+//     request ([node.adoptConversation], [node.adoptRequestIDs]). The remaining rules then apply.
+//  4. Spans without a conversation ID, tool calls, embeddings and reranking calls, WebSocket
+//     connections, and requests that only happen to have an ID never start a turn
+//     ([node.canStartTurn], [node.hasIncidentalID]). Calls among them join the turn that requested
+//     them or that was running at the time ([TurnAssembler.turnBeside]).
+//  5. A span is part of an existing turn if it contains the turn, shares its HTTP request, or comes
+//     from another instrumentation that reports the same turn ([TurnAssembler.sameTurn]).
+//  6. The next step of a tool loop, or the retry of a failed LLM call, continues the turn and
+//     provides its reply ([turn.isContinuedBy]).
+//  7. Other work directly before, during or after a turn, such as generating a title, belongs to
+//     that turn ([turn.isAccompaniedBy]). [node.replyRank] decides which span is the reply. If the
+//     other work is counted first and is in another trace, the number of messages is still correct,
+//     but that work determines the user, the time and the outcome of the reply.
+//  8. Any other span starts a turn.
 
 const (
 	// minUserPause is the shortest time in which a user can read a reply and write again. A span
