@@ -17,7 +17,7 @@ import (
 //go:embed readme.tmpl
 var readmeText string
 
-// readme renders the README, which explains how to load and configure the rules.
+// readme renders the README, which explains how to load the rules and route their notifications.
 func readme(cfg Config) (*bytes.Buffer, error) {
 	var b bytes.Buffer
 	t, err := template.New("").Parse(readmeText)

@@ -1,6 +1,6 @@
 # All settings for rules and alerts, with the values that were used to generate the files in this directory.
 # This file is generated; do not edit. To change a setting, copy it into your own configuration file,
-# and pass that file to "bot-dashboards generate --config". README.md describes the steps.
+# and pass that file to "bot-dashboards generate --config.file". README.md links to the steps.
 rules:
   replica_labels: [] # Target labels that differ between replicas, such as [instance]. If set, replicas are counted once.
   anchored: false # Use exact counts instead of estimates. Needs the Prometheus feature promql-extended-range-selectors.

@@ -157,9 +157,9 @@ func publish(t *testing.T, results string) {
 		return
 	}
 	fmt.Println("\n" + results)
-	guide, err := os.ReadFile("../readme.tmpl")
+	reference, err := os.ReadFile("../testdata/alerts.tmpl")
 	require.NoError(t, err)
-	assert.True(t, strings.Contains(string(guide), results), "copy the printed results into dashboards/rules/readme.tmpl")
+	assert.True(t, strings.Contains(string(reference), results), "copy the printed results into dashboards/rules/testdata/alerts.tmpl")
 }
 
 func formatDelay(minutes int) string {
