@@ -32,8 +32,8 @@ type verdictOptions struct {
 // addToleranceFlags adds the flags that set how much slower and more expensive a release may be.
 func addToleranceFlags(cmd *kingpin.CmdClause) *verdict.Tolerances {
 	t := &verdict.Tolerances{}
-	cmd.Flag("tolerance.cost", "How much the cost per chat may rise before the release counts as worse, as a percentage.").
-		Default("25%").SetValue((*percentage)(&t.Cost))
+	cmd.Flag("tolerance.cost", "How much the cost per chat may rise before the release counts as worse, as a percentage. "+
+		"A rise of up to 0.0001 in the currency of the cost is always accepted.").Default("25%").SetValue((*percentage)(&t.Cost))
 	cmd.Flag("tolerance.latency", "How much the response time may rise before the release counts as worse, as a percentage. "+
 		"A rise of up to half a second is always accepted.").Default("25%").SetValue((*percentage)(&t.Latency))
 	return t
