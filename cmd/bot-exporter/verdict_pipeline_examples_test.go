@@ -11,10 +11,10 @@ import (
 	"go.yaml.in/yaml/v3"
 )
 
-// pipelineExample decodes the YAML block of the reports guide that contains the given text.
+// pipelineExample decodes the YAML block of the release guide that contains the given text.
 func pipelineExample(t *testing.T, text string, into any) {
 	t.Helper()
-	page, err := os.ReadFile("../../deploy/docs/how-to/reports.md")
+	page, err := os.ReadFile("../../deploy/docs/how-to/check-a-release.md")
 	require.NoError(t, err)
 	for _, block := range regexp.MustCompile("(?s)```yaml\n(.*?) *```").FindAllStringSubmatch(string(page), -1) {
 		if strings.Contains(block[1], text) {
@@ -66,7 +66,9 @@ func TestArgoRolloutsExampleWaitsForAVerdictWithoutRetries(t *testing.T) {
 			}
 		}
 	}
-	pipelineExample(t, "kind: AnalysisTemplate", &template)
+	file, err := os.ReadFile("../../deploy/kubernetes/verdict.yaml")
+	require.NoError(t, err)
+	require.NoError(t, yaml.Unmarshal(file, &template))
 	require.Len(t, template.Spec.Metrics, 1)
 	spec := template.Spec.Metrics[0].Provider.Job.Spec
 	require.Equal(t, new(0), spec.BackoffLimit)
