@@ -19,7 +19,8 @@ const (
 	// leaseTTL is how long the other receivers wait for an active reader that has crashed, is paused,
 	// or keeps failing.
 	leaseTTL = 10 * time.Second
-	// claimInterval is how often a receiver renews the lease or tries to acquire it.
+	// claimInterval is how often a receiver renews the lease or tries to acquire it. JetStream counts the
+	// expected answers to this polling, "consumer already exists" and "no message found", as API errors.
 	claimInterval = 2 * time.Second
 )
 

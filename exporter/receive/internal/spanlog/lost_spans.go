@@ -8,7 +8,8 @@ import (
 )
 
 // countGap reports the messages before seq that the span stream dropped before any receiver had
-// processed them.
+// processed them. The count is a lower bound for the lost spans, because one message can hold many.
+// A gap goes unnoticed if the stream has also dropped all progress marks and all receivers have restarted.
 func (r *spanReader) countGap(seq uint64) {
 	if previous := max(r.accounted, r.done); seq > previous+1 {
 		r.reportDropped(seq-previous-1, "the span stream dropped them before they were read; increase its size limit")
