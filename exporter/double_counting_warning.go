@@ -73,7 +73,7 @@ func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Lo
 // DoubleCountHint explains why a bot's chats are counted twice and how to fix it.
 const DoubleCountHint = "the bot reports user messages both in traces and as events; " +
 	"either stop sending events for these chats, or stop counting chats from traces by removing the resource attribute bot.chats=true " +
-	"and the receiver's --chats (or --receive.chats) flag for this bot"
+	"and the receiver's --receive.chats flag for this bot"
 
 // recentBots returns the bots whose messages have recently been counted twice.
 func (d *doubleCountDetector) recentBots(now int64) (bots []string) {

@@ -23,13 +23,16 @@ func checkConfigCommand(app *kingpin.Application) (string, cli.Command) {
 	format := cmd.Flag("format", "Output format. yaml prints all settings with comments. json prints only the settings that affect the "+
 		"metrics, in the form in which checkpoints store them.").Default("yaml").Enum("yaml", "json")
 	// These flags are named as in the serve and receive commands, so that check-config reads the
-	// same environment variables as they do.
+	// same environment variables as they do. If a flag and its old name are both set, serve and
+	// receive may use different files, so both files are validated.
 	files := []receiverFile{
-		addReceiverFile(cmd, "receive.tokens-file", "Token file to validate. The serve command has the same flag.", receive.TokenWarnings),
-		addReceiverFile(cmd, "receive.prices.file", "Price list to validate. The serve command has the same flag.", receive.PriceWarnings),
-		addReceiverFile(cmd, "tokens-file", "Token file to validate. The receive command has the same flag.", receive.TokenWarnings),
-		addReceiverFile(cmd, "prices.file", "Price list to validate. The receive command has the same flag.", receive.PriceWarnings),
+		addReceiverFile(cmd, "receive.tokens-file", "Token file to validate.", receive.TokenWarnings),
+		addReceiverFile(cmd, "receive.prices.file", "Price list to validate.", receive.PriceWarnings),
+		addReceiverFile(cmd, "tokens-file", "Token file to validate.", receive.TokenWarnings),
+		addReceiverFile(cmd, "prices.file", "Price list to validate.", receive.PriceWarnings),
 	}
+	cmd.GetFlag("tokens-file").Hidden()
+	cmd.GetFlag("prices.file").Hidden()
 	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		for _, f := range files {

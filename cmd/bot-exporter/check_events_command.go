@@ -68,7 +68,8 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		cfg, err := settings.Config(std.Warn)
 		source, natsErr := broker.SourceOptions()
 		file, fileErr := flags.File()
-		switch err = errors.Join(err, natsErr); {
+		explainer, traceErr := traceSettings(std.Warn)
+		switch err = errors.Join(err, natsErr, traceErr); {
 		case err != nil:
 			return 2, err
 		case fileErr != nil || *live == (file != ""):
@@ -76,7 +77,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		case *follow != 0 && !*live:
 			return 2, errors.New("--follow requires --nats")
 		}
-		c := &checker{Linter: lint.New(cfg.Events), traces: traceSettings(), patternCounts: map[string]int{}, strict: *strict,
+		c := &checker{Linter: lint.New(cfg.Events), traces: explainer, patternCounts: map[string]int{}, strict: *strict,
 			kpis: cfg.KPIs, filter: eventFilter{bot: flags.Bot, channel: flags.Channel}}
 		var spanErr error
 		c.filter.span, spanErr = analysis.SelectedTimeRange(flags, cfg.KPIs.Session.Location)

@@ -7,6 +7,8 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/alecthomas/kingpin/v2"
+
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/eventfile"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/diagnostics"
@@ -15,22 +17,26 @@ import (
 
 // addTraceFlags adds the flags that make check treat saved traces as a receiver with the same flags would. The returned function reads
 // them.
-func addTraceFlags(c cli.FlagSet) func() traces.Explainer {
+func addTraceFlags(c *kingpin.CmdClause) func(cli.WarnFunc) (traces.Explainer, error) {
 	list := func(name, help string, defaults ...string) *[]string {
-		f := c.Flag(name, help+" Can be repeated. Applies only to a file of traces, and has the same meaning as for the receive command.")
+		f := c.Flag(name, help+" Can be repeated. Applies only to a file of traces, and has the same meaning as for the receiver.")
 		return f.PlaceHolder("NAME").Default(defaults...).Strings()
 	}
-	bots := list("chats", "Name of a bot whose chats are counted even without bot.chats=true.")
-	tools := list("chats.human-tool", "Name of a tool that hands a chat over to a human agent.", traces.HandoverTools...)
-	conversation := list("chats.conversation-attribute", "Attribute that holds the conversation ID.")
-	user := list("chats.user-attribute", "Attribute that holds the user ID.")
-	version := list("version-attribute", "Attribute that holds the version of the bot.")
-	segment := list("segment-attribute", "Attribute that holds the segment, such as a customer, a plan or a region.")
-	return func() traces.Explainer {
+	bots := list("receive.chats", "Name of a bot whose chats are counted even without bot.chats=true.")
+	tools := list("receive.chats.human-tool", "Name of a tool that hands a chat over to a human agent.", traces.HandoverTools...)
+	conversation := list("receive.chats.conversation-attribute", "Attribute that holds the conversation ID.")
+	user := list("receive.chats.user-attribute", "Attribute that holds the user ID.")
+	version := list("receive.version-attribute", "Attribute that holds the version of the bot.")
+	segment := list("receive.segment-attribute", "Attribute that holds the segment, such as a customer, a plan or a region.")
+	flags := cli.AddOldReceiverFlags(c)
+	return func(warn cli.WarnFunc) (traces.Explainer, error) {
+		if err := flags.Resolve(warn); err != nil {
+			return traces.Explainer{}, err
+		}
 		return traces.Explainer{ChatBots: cli.SplitNames(*bots), HandoverTools: cli.SplitNames(*tools), Attributes: traces.AttributeNames{
 			Conversation: cli.SplitNames(*conversation), User: cli.SplitNames(*user),
 			Version: cli.SplitNames(*version), Segment: cli.SplitNames(*segment),
-		}}
+		}}, nil
 	}
 }
 

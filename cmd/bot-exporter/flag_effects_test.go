@@ -217,10 +217,10 @@ func TestEveryFlagOfServe(t *testing.T) {
 
 // Each flag of receive must have an observable effect, as in TestEveryFlagOfServe.
 func TestEveryFlagOfReceive(t *testing.T) {
-	coveredBy := map[string]func(*testing.T){"web.systemd-socket": TestEveryUsageError, "prices.file": TestReceiverEnforcesBasicAuth, "log.level": TestEveryFlagOfServe, "time.zone": nil, // The time zone does not affect receiving.
-		"chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
-		"chats.conversation-attribute": TestOwnAttributeNamesAreRead, "chats.user-attribute": TestOwnAttributeNamesAreRead, "version-attribute": TestOwnAttributeNamesAreRead,
-		"segment-attribute": TestOwnAttributeNamesAreRead}
+	coveredBy := map[string]func(*testing.T){"web.systemd-socket": TestEveryUsageError, "receive.prices.file": TestReceiverEnforcesBasicAuth, "log.level": TestEveryFlagOfServe, "time.zone": nil, // The time zone does not affect receiving.
+		"receive.chats": TestChatsAreDerivedOnlyForBotsNamedByFlag, "receive.chats.human-tool": TestChatsAreDerivedOnlyForBotsNamedByFlag,
+		"receive.chats.conversation-attribute": TestOwnAttributeNamesAreRead, "receive.chats.user-attribute": TestOwnAttributeNamesAreRead, "receive.version-attribute": TestOwnAttributeNamesAreRead,
+		"receive.segment-attribute": TestOwnAttributeNamesAreRead}
 	status := func(d probedProcess, path string) int {
 		status, _, _ := d.request("POST", d.URL()+path, "Authorization", "Bearer t", "Content-Type", "application/json")
 		return status
@@ -229,11 +229,11 @@ func TestEveryFlagOfReceive(t *testing.T) {
 		"config.file": {writeTempFile(t, "c.yml", "events: {type_prefix: other.}"), func(d probedProcess) bool {
 			return postEvent(t, d.Address, "1", func(r *http.Request) { r.Header.Set("Authorization", "Bearer t") }) != http.StatusAccepted
 		}},
-		"log.format":         {"json", func(d probedProcess) bool { return strings.Contains(d.Err.String(), `"msg":`) }},
-		"tokens-file":        {writeTempFile(t, "tokens", "t"), func(d probedProcess) bool { return postEvent(t, d.Address, "2") == http.StatusUnauthorized }},
-		"otlp.max-bytes":     {"100B", func(d probedProcess) bool { return status(d, "/v1/traces") == http.StatusRequestEntityTooLarge }},
-		"web.listen-address": {"127.0.0.3:0", func(d probedProcess) bool { return strings.HasPrefix(d.Address, "127.0.0.3:") }},
-		"web.config.file": {writeTempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: deny}}"), func(d probedProcess) bool {
+		"log.format":             {"json", func(d probedProcess) bool { return strings.Contains(d.Err.String(), `"msg":`) }},
+		"receive.tokens-file":    {writeTempFile(t, "tokens", "t"), func(d probedProcess) bool { return postEvent(t, d.Address, "2") == http.StatusUnauthorized }},
+		"receive.otlp.max-bytes": {"100B", func(d probedProcess) bool { return status(d, "/v1/traces") == http.StatusRequestEntityTooLarge }},
+		"receive.listen-address": {"127.0.0.3:0", func(d probedProcess) bool { return strings.HasPrefix(d.Address, "127.0.0.3:") }},
+		"receive.web.config.file": {writeTempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: deny}}"), func(d probedProcess) bool {
 			_, _, h := d.request("GET", d.URL()+"/-/ready")
 			return h.Get("X-Frame-Options") == "deny"
 		}},
@@ -248,8 +248,8 @@ func TestEveryFlagOfReceive(t *testing.T) {
 	app := kingpin.New("", "")
 	name, _ := daemon.ReceiveCommand(app)
 	for _, f := range app.GetCommand(name).Model().Flags {
-		row, ok := rows[f.Name]
-		if !ok && f.Name != "help" && connection.GetFlag(f.Name) == nil {
+		row, ok := rows[f.Name] // TestOldReceiverFlagsKeepTheirMeaning checks the hidden flags.
+		if !ok && !f.Hidden && f.Name != "help" && connection.GetFlag(f.Name) == nil {
 			require.Contains(t, coveredBy, f.Name, "add a row that shows the effect of --%s", f.Name)
 		}
 		if ok {
@@ -261,7 +261,7 @@ func TestEveryFlagOfReceive(t *testing.T) {
 		p := startProgram(t, args...)
 		return probedProcess{&serverProcess{&proctest.Server{Process: p, Address: p.Find(address)}, t}, ""}
 	}
-	plain, with := start("receive", "--nats.url="+url, "--web.listen-address=127.0.0.1:0"), start(args...)
+	plain, with := start("receive", "--nats.url="+url, "--receive.listen-address=127.0.0.1:0"), start(args...)
 	plain.Ready()
 	with.Ready()
 	requireEffects(t, rows, plain, with)

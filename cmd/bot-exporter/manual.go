@@ -51,7 +51,7 @@ var runCommands = []manual.Command{
 	}},
 	{Name: "receive", Examples: []manual.Example{
 		example("Accept events from other hosts if they send a token from the file tokens.txt.",
-			"bot-exporter receive --web.listen-address=:4318 --tokens-file=tokens.txt"),
+			"bot-exporter receive --receive.listen-address=:4318 --receive.tokens-file=tokens.txt"),
 	}},
 	{Name: "demo", Examples: []manual.Example{
 		example("Serve the report and the metrics of two simulated bots at 127.0.0.1:9850.", "bot-exporter demo"),

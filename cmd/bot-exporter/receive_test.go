@@ -21,7 +21,7 @@ import (
 
 func startReceive(t *testing.T, args ...string) *serverProcess {
 	t.Helper()
-	return waitForListener(t, startProgram(t, append([]string{"receive", "--web.listen-address=127.0.0.1:0"}, args...)...))
+	return waitForListener(t, startProgram(t, append([]string{"receive", "--receive.listen-address=127.0.0.1:0"}, args...)...))
 }
 
 // postEvent sends an event with the given ID and returns the HTTP status, or 0 if the request

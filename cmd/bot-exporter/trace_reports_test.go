@@ -33,15 +33,15 @@ func tracedTurn(id int, attributes ...string) string {
 
 func TestCheckTreatsSavedTracesLikeAReceiverWithTheSameFlags(t *testing.T) {
 	saved := tracedTurn(1, "session.id", "c-1", "app.dialog_id", "c-2", "app.visitor_id", "u-1", "app.build", "7")
-	const chats = "--chats=shop --chats.user-attribute=app.visitor_id "
+	const chats = "--receive.chats=shop --receive.chats.user-attribute=app.visitor_id "
 	for flags, want := range map[string]string{
 		"":             "Warning: service sends conversation IDs but has not enabled chat metrics",
 		"--chats=shop": "looks like a user ID (attributes: app.visitor_id)",
 		chats:          "Found: 1 chat, 1 user, 1 user message, 1 bot message, 0 handovers, 1 LLM call (9 input",
 
-		chats + "--chats.human-tool=page_staff":                "1 handover,",
-		chats + "--chats.conversation-attribute=app.dialog_id": "conversation from app.dialog_id, user from app.visitor_id",
-		chats + "--version-attribute=app.build":                "version from app.build",
+		chats + "--receive.chats.human-tool=page_staff":                "1 handover,",
+		chats + "--receive.chats.conversation-attribute=app.dialog_id": "conversation from app.dialog_id, user from app.visitor_id",
+		chats + "--receive.version-attribute=app.build":                "version from app.build",
 	} {
 		t.Run(flags, func(t *testing.T) {
 			code, out, totals := runProgram(t, saved, strings.Fields("check --strict "+flags+" -")...)

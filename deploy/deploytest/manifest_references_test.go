@@ -16,7 +16,7 @@ import (
 )
 
 var (
-	listens = regexp.MustCompile(`--web\.listen-address=\S*:(\d+)`)
+	listens = regexp.MustCompile(`--(?:web|receive)\.listen-address=\S*:(\d+)`)
 	// filePath matches an absolute path in a container's argument or environment variable.
 	filePath = regexp.MustCompile(`(?:^|[=@])(/[\w./-]+)`)
 )

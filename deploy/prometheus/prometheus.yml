@@ -41,7 +41,7 @@ scrape_configs:
 
   # Scrape the separate receiver (bot-exporter receive) of ../compose.yaml. If it is not running, this job has no targets.
   # To scrape your own receiver, replace the authorization and dns_sd_configs lines with the following lines.
-  # The authorization line is needed only if the receiver uses --tokens-file. Save one of its tokens in receiver-token.
+  # The authorization line is needed only if the receiver uses --receive.tokens-file. Save one of its tokens in receiver-token.
   #   authorization: {credentials_file: receiver-token}
   #   static_configs: [{targets: ["bot-exporter-receive:4318"]}]
   - job_name: bot-exporter-receive

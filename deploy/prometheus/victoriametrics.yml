@@ -20,7 +20,7 @@ scrape_configs:
     static_configs: [{targets: ["bot-exporter:9850"]}]
 
   # Uncomment this job if you run the receiver as a separate process (bot-exporter receive).
-  # If the receiver uses --tokens-file, save one of its tokens in the file receiver-token.
+  # If the receiver uses --receive.tokens-file, save one of its tokens in the file receiver-token.
   # Otherwise, omit the authorization line.
   # - job_name: bot-exporter-receive
   #   authorization: {credentials_file: receiver-token}

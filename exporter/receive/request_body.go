@@ -40,7 +40,7 @@ func openBody(w http.ResponseWriter, r *http.Request, limit int64) (b *requestBo
 	b = &requestBody{Reader: source, limit: limit, remaining: limit, remedy: "send fewer events per request", source: source}
 	if isOTLP(r) {
 		b.remedy = "send fewer spans per request (OTEL_BSP_MAX_EXPORT_BATCH_SIZE), omit prompts from spans, or increase " +
-			"--otlp.max-bytes (--receive.otlp.max-bytes if the receiver runs inside the exporter)"
+			"--receive.otlp.max-bytes"
 	}
 	if isGRPC(r) {
 		err = b.openGRPCMessage(r.Header)

@@ -88,7 +88,7 @@ func (r *Report) Unavailable() (list []string) {
 	case r.ChatMode == ChatsDisabled:
 		add(true, chats+"the service sets bot.chats=false")
 	case r.ChatMode != ChatsEnabled:
-		add(true, chats+"chat metrics are not enabled with bot.chats=true or "+flag("chats"))
+		add(true, chats+"chat metrics are not enabled with bot.chats=true or --receive.chats")
 	case c.Chats == 0:
 		add(true, chats+"no turn with a conversation ID was found")
 	default:

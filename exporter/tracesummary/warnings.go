@@ -20,9 +20,6 @@ func (w Warning) String() string {
 	return fmt.Sprintf("%s (%s: %s); %s", w.Problem, w.Label, w.Value, w.Remedy)
 }
 
-// flag returns both names of a receiver flag.
-func flag(name string) string { return "--receive." + name + " (--" + name + " for receive and check)" }
-
 func (w Warning) with(label string, values ...string) Warning {
 	if len(values) > 0 {
 		w.Label, w.Value = label, strings.Join(values, " ")
@@ -60,7 +57,7 @@ var (
 	chatsNotEnabled = Warning{
 		Problem: "service sends conversation IDs but has not enabled chat metrics, so no chats are counted",
 		Remedy: "add bot.chats=true to OTEL_RESOURCE_ATTRIBUTES. If the sender ignores that variable or OTEL_SERVICE_NAME, send to the " +
-			"path /BOT/CHANNEL/v1/traces and name the bot in " + flag("chats") + ". If the bot sends its chats as events or needs no " +
+			"path /BOT/CHANNEL/v1/traces and name the bot in --receive.chats. If the bot sends its chats as events or needs no " +
 			"chat metrics, set bot.chats=false",
 	}
 	noConversation = Warning{
@@ -69,7 +66,7 @@ var (
 	}
 	unreadConversation = Warning{
 		Problem: "service sends no known conversation attribute, but has another attribute that looks like a conversation ID",
-		Remedy: "if the attribute identifies the conversation, name it in " + flag("chats.conversation-attribute") + "; otherwise, " +
+		Remedy: "if the attribute identifies the conversation, name it in --receive.chats.conversation-attribute; otherwise, " +
 			noConversation.Remedy,
 	}
 	noUser = Warning{
@@ -78,12 +75,12 @@ var (
 	}
 	unreadUser = Warning{
 		Problem: "service sends no known user attribute, but has another attribute that looks like a user ID",
-		Remedy:  "if the attribute identifies the user, name it in " + flag("chats.user-attribute") + "; otherwise, " + noUser.Remedy,
+		Remedy:  "if the attribute identifies the user, name it in --receive.chats.user-attribute; otherwise, " + noUser.Remedy,
 	}
 	sharedConversation = Warning{
 		Problem: "service sends the same conversation ID for all turns, so all users share one chat",
 		Remedy: "send a different ID for each conversation, for example as session_id in each request to Langflow, or name a better " +
-			"attribute in " + flag("chats.conversation-attribute"),
+			"attribute in --receive.chats.conversation-attribute",
 	}
 	connectionTurn = Warning{
 		Problem: "service has turns that span a whole WebSocket or other connection, so each connection counts as one message",
@@ -107,7 +104,7 @@ var (
 	}
 	unlistedHandoverTool = Warning{
 		Problem: "service calls a tool whose name suggests a handover, but which is not in the list of handover tools",
-		Remedy:  "if the tool hands the chat over to a human agent, name it in " + flag("chats.human-tool"),
+		Remedy:  "if the tool hands the chat over to a human agent, name it in --receive.chats.human-tool",
 	}
 	missingParent = Warning{
 		Problem: "service sends spans whose parent span does not arrive, so they are counted 10 to 30 minutes late",

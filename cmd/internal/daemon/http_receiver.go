@@ -36,8 +36,6 @@ type receiver struct {
 	handoverTools *[]string             // tools whose calls count as handover requests
 	attributes    traces.AttributeNames // the user's own attribute names, as given in the flags
 
-	addressFlag, configFlag, tokensFlag string // flag names, for error messages
-
 	listeners []net.Listener // open sockets; nil until the listen method has run
 
 	handler atomic.Pointer[receive.Receiver] // HTTP handler for events; nil until the serve method has run
@@ -61,57 +59,57 @@ func (r *receiver) spanSummary() string {
 
 const defaultReceiveAddress = "127.0.0.1:4318" // 4318 is the standard OTLP/HTTP port.
 
-// addFlags adds the receiver flags that the receive and serve commands share. The prefix is put
-// before each flag name: serve passes "receive." to get --receive.tokens-file.
-func (r *receiver) addFlags(c cli.FlagSet, prefix string) {
-	r.tokens = c.Flag(prefix+"tokens-file", "File that lists the accepted authentication tokens, one per line. Lines that start with # "+
+// Names of the flags that messages refer to.
+const (
+	addressFlag   = "receive.listen-address"
+	webConfigFlag = "receive.web.config.file"
+	tokensFlag    = "receive.tokens-file"
+	pricesFlag    = "receive.prices.file"
+)
+
+// addFlags adds the receiver flags that the receive and serve commands share.
+func (r *receiver) addFlags(c cli.FlagSet, defaultAddress string) {
+	r.web = &toolkit.FlagConfig{WebSystemdSocket: new(bool)}
+	r.web.WebListenAddresses = c.Flag(addressFlag, "Address (host:port) on which to accept events. Can be repeated. An address other "+
+		"than loopback requires authentication, which you configure with --receive.tokens-file or --receive.web.config.file.").
+		Default(defaultAddress).Strings()
+	r.web.WebConfigFile = c.Flag(webConfigFlag, "File that configures TLS and basic authentication for the event receiver. It is a "+
+		"Prometheus web configuration file.").PlaceHolder("FILE").String()
+	r.tokens = c.Flag(tokensFlag, "File that lists the accepted authentication tokens, one per line. Lines that start with # "+
 		"are comments. Clients send a token in the header \"Authorization: Bearer TOKEN\". Generate tokens with \"openssl rand "+
 		"-hex 32\". A weak token is accepted but causes a warning. Changes "+
 		"to the file take effect immediately.").PlaceHolder("FILE").String()
-	maxBytes := c.Flag(prefix+"otlp.max-bytes",
+	maxBytes := c.Flag("receive.otlp.max-bytes",
 		"Maximum size of an OTLP request, before and after decompression. CloudEvents requests are always limited to 4MB.").
 		Default("64MB").Bytes()
-	r.prices = c.Flag(prefix+"prices.file", "Price list that is used to calculate the cost of LLM calls that do not report a cost. The "+
+	r.prices = c.Flag(pricesFlag, "Price list that is used to calculate the cost of LLM calls that do not report a cost. The "+
 		"file must have the format of LiteLLM's model_prices_and_context_window.json. It is reloaded when it changes. Models with "+
 		"an implausible price are skipped with a warning.").PlaceHolder("FILE").String()
 	r.maxOTLPBytes = func() int64 { return int64(*maxBytes) }
-	r.chatBots = c.Flag(prefix+"chats", "Name of a bot whose chats are counted from its OpenTelemetry traces. Can be repeated. "+
+	r.chatBots = c.Flag("receive.chats", "Name of a bot whose chats are counted from its OpenTelemetry traces. Can be repeated. "+
 		"Alternatively, set bot.chats=true in the bot's OTEL_RESOURCE_ATTRIBUTES. Do not enable this for a bot that also sends "+
 		"chat events, because its chats would be counted twice.").PlaceHolder("BOT").Strings()
-	r.handoverTools = c.Flag(prefix+"chats.human-tool",
+	r.handoverTools = c.Flag("receive.chats.human-tool",
 		"Name of a tool that AI agents call to hand a chat over to a human agent. When chats are counted from traces, a call to this "+
 			"tool counts as a handover request. Can be repeated. Setting "+
 			"this flag replaces the default names.").Default(traces.HandoverTools...).Strings()
 	const attributeHelp = " It takes precedence over the built-in attribute names. To read a member of an attribute that contains " +
 		"JSON, append a dot and the member's name. Can be repeated, in order of precedence."
-	c.Flag(prefix+"chats.conversation-attribute", "Span attribute that contains the conversation ID."+attributeHelp).
+	c.Flag("receive.chats.conversation-attribute", "Span attribute that contains the conversation ID."+attributeHelp).
 		PlaceHolder("NAME").StringsVar(&r.attributes.Conversation)
-	c.Flag(prefix+"chats.user-attribute", "Span attribute that contains the user ID."+attributeHelp).
+	c.Flag("receive.chats.user-attribute", "Span attribute that contains the user ID."+attributeHelp).
 		PlaceHolder("NAME").StringsVar(&r.attributes.User)
-	c.Flag(prefix+"version-attribute", "Span or resource attribute that contains the bot's version, which the verdict and why "+
+	c.Flag("receive.version-attribute", "Span or resource attribute that contains the bot's version, which the verdict and why "+
 		"commands use."+attributeHelp).PlaceHolder("NAME").StringsVar(&r.attributes.Version)
-	c.Flag(prefix+"segment-attribute", "Span or resource attribute that contains the segment, such as a customer, a plan or a "+
+	c.Flag("receive.segment-attribute", "Span or resource attribute that contains the segment, such as a customer, a plan or a "+
 		"region. It must not identify a person."+attributeHelp).PlaceHolder("NAME").StringsVar(&r.attributes.Segment)
-	r.tokensFlag = "--" + prefix + "tokens-file"
 }
 
 // addReceiveFlags adds --receive and the related flags of the serve command.
 func addReceiveFlags(c cli.FlagSet) (on *bool, r *receiver) {
 	on = c.Flag("receive", "Also accept events over HTTP, like the receive command. Requires --nats.embedded.").Bool()
-	r = &receiver{
-		web: &toolkit.FlagConfig{
-			WebListenAddresses: c.Flag("receive.listen-address",
-				"Address (host:port) on which to accept events. Can be repeated. An address other than loopback requires authentication, "+
-					"which you configure with --receive.tokens-file or --receive.web.config.file.").
-				Default(defaultReceiveAddress).Strings(),
-			WebSystemdSocket: new(bool),
-			WebConfigFile: c.Flag("receive.web.config.file", "File that configures TLS and basic authentication for the event receiver. It "+
-				"has the same format as --web.config.file.").PlaceHolder("FILE").
-				String(),
-		},
-		addressFlag: "--receive.listen-address", configFlag: "--receive.web.config.file",
-	}
-	r.addFlags(c, "receive.")
+	r = &receiver{}
+	r.addFlags(c, defaultReceiveAddress)
 	return on, r
 }
 
@@ -140,8 +138,8 @@ func (r *receiver) listen() error {
 	case toolkitSocket && authenticated:
 		return nil // The serve method opens systemd and vsock sockets.
 	case *r.web.WebSystemdSocket:
-		return fmt.Errorf("--web.systemd-socket requires authentication, because other hosts may be able to reach the socket; set %s, or "+
-			"add basic_auth_users to %s", r.tokensFlag, r.configFlag)
+		return fmt.Errorf("--web.systemd-socket requires authentication, because other hosts may be able to reach the socket; set --%s, or "+
+			"add basic_auth_users to --%s", tokensFlag, webConfigFlag)
 	}
 	for _, address := range *r.web.WebListenAddresses {
 		listen := web.ListenLoopback
@@ -151,6 +149,7 @@ func (r *receiver) listen() error {
 		l, err := listen(address)
 		if err != nil {
 			r.close()
+			r.listeners = nil
 			return r.listenError(address, err)
 		}
 		r.listeners = append(r.listeners, l)
@@ -180,13 +179,13 @@ func (r *receiver) listenOnSystemdSockets() error {
 func (r *receiver) listenError(address string, err error) error {
 	switch {
 	case errors.Is(err, syscall.EADDRINUSE):
-		return fmt.Errorf("%s=%s is already in use; check whether bot-exporter is already running, or choose another address",
-			r.addressFlag, address)
+		return fmt.Errorf("--%s=%s is already in use; check whether bot-exporter is already running, or choose another address",
+			addressFlag, address)
 	case errors.As(err, new(net.Error)) && !strings.HasPrefix(address, "vsock://"):
-		return fmt.Errorf("%s: %w", r.addressFlag, err)
+		return fmt.Errorf("--%s: %w", addressFlag, err)
 	default:
-		return fmt.Errorf("%s=%s requires authentication, because it is not a loopback address; set %s, or add basic_auth_users to %s",
-			r.addressFlag, address, r.tokensFlag, r.configFlag)
+		return fmt.Errorf("--%s=%s requires authentication, because it is not a loopback address; set --%s, or add basic_auth_users to --%s",
+			addressFlag, address, tokensFlag, webConfigFlag)
 	}
 }
 
@@ -211,13 +210,12 @@ func (r *receiver) requiresAuth() (bool, error) {
 			err = yaml.Unmarshal(text, &file)
 		}
 		if err != nil {
-			return false, fmt.Errorf("%s: %w", r.configFlag, err)
+			return false, fmt.Errorf("--%s: %w", webConfigFlag, err)
 		}
 	}
 	if *r.tokens != "" && len(file.Users) > 0 {
-		return false, fmt.Errorf("%s cannot be combined with basic_auth_users in %s, because both use the Authorization header; remove "+
-			"one of them", r.tokensFlag,
-			r.configFlag)
+		return false, fmt.Errorf("--%s cannot be combined with basic_auth_users in --%s, because both use the Authorization header; remove "+
+			"one of them", tokensFlag, webConfigFlag)
 	}
 	return *r.tokens != "" || len(file.Users) > 0 || file.TLS.Clients == "RequireAndVerifyClientCert", nil
 }

@@ -6,7 +6,6 @@ import (
 	"sync/atomic"
 
 	"github.com/alecthomas/kingpin/v2"
-	"github.com/prometheus/exporter-toolkit/web/kingpinflag"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter"
@@ -20,13 +19,13 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("receive", "Accept CloudEvents over HTTP, and OTLP traces over HTTP or gRPC.\n\n"+
 		"The receiver publishes the events to NATS, using the first pattern in --nats.subjects. A separate exporter (the serve "+
 		"command) counts them. The receiver responds with a success status only after JetStream has stored the events.\n\n"+
-		"To listen on an address other than loopback, you must configure authentication with --tokens-file or --web.config.file.")
+		"The --receive.* flags are the same as for the serve command. Because both commands may share one environment, this command "+
+		"ignores a BOT_EXPORTER_RECEIVE_* variable with a warning if it cannot start with the value, or if BOT_EXPORTER_RECEIVE "+
+		"is true. Use flags for settings that must not be ignored, such as the token file.")
 	settings, logs, broker := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "info"), cli.AddNATSFlags(cmd)
-	r := &receiver{addressFlag: "--web.listen-address", configFlag: "--web.config.file"}
-	r.addFlags(cmd, "")
+	r := addSeparateReceiverFlags(cmd, defaultReceiveAddress)
 	debug := cmd.Flag("debug.listen-address", "Loopback address (host:port) on which to serve Go profiles at /debug/pprof/. Disabled "+
 		"by default.").PlaceHolder("ADDRESS").String()
-	r.web = kingpinflag.AddFlags(cmd, defaultReceiveAddress)
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		log := logs.NewLogger(std.Err)
 		cfg, err := settings.Config(log.WarnConfig)
@@ -38,7 +37,7 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		if err := r.listen(); err != nil {
+		if err := r.configureAndListen(log.WarnConfig); err != nil {
 			return 2, err
 		}
 		defer r.close()

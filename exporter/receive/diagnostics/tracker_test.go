@@ -44,7 +44,7 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 		"no tokens in streamed calls": {sends(shop, times(3, parent("", callNoTokens, call, call))...), "without token counts",
 			sends(shop, parent("", call, call, call))},
 		"chats not enabled": {sends(shop, turn("c", "u", call)),
-			`not enabled chat metrics.*conversation.id.*/BOT/CHANNEL.*--receive.chats `, good},
+			`not enabled chat metrics.*conversation.id.*/BOT/CHANNEL.*--receive.chats\. `, good},
 		"conversation only on the request": {
 			sends(shop, span{attributes: "http.request.method=POST session.id=c", kind: serverKind, children: []span{call}}),
 			`not enabled chat metrics.*attributes: session.id`, good},

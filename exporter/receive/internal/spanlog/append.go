@@ -133,7 +133,7 @@ func (s *Store) ensureStream(ctx context.Context) (subject string, err error) {
 	}
 	if errors.Is(err, nats.ErrPermissionViolation) {
 		err = fmt.Errorf("%w; grant the receiver's NATS user the span stream permissions listed in deploy/nats/users.conf, or turn "+
-			"off chat metrics by removing bot.chats=true and --chats (or --receive.chats)", err)
+			"off chat metrics by removing bot.chats=true and --receive.chats", err)
 	}
 	if err != nil {
 		return "", err
