@@ -246,7 +246,12 @@ func deadLetterFinding(r *event.Reject) Finding {
 	if r.Field == "id" {
 		f.Text += ", and unique for each event"
 	}
-	f.Text += "; the receiver's HTTP response to the sender has the details"
+	if r.Field == "id" && r.Reason == event.InvalidValue {
+		// The dead letter does not say whether the ID was malformed or reused.
+		f.Text += "; the sender gets status 400 for a malformed ID, but 202 for an ID that a different event has already used"
+	} else {
+		f.Text += "; the receiver's HTTP response to the sender has the details"
+	}
 	if advice := RejectionAdvice(r); advice != "" {
 		f.Text += "; " + advice
 	}

@@ -34,6 +34,8 @@ func TestFindingsExplainEnvelopeAndSyntaxErrors(t *testing.T) {
 			`unknown_type: type is bot.dead_letter, which means that a bridge failed to convert a message to an event: no event of Rasa`},
 		deadLetter(event.Reject{Reason: event.MissingField, Kind: event.MessageUser, Field: "data.chat", ReceiverRejected: 17}): {
 			`missing_field: data.chat is missing or invalid in 17 events of type message.user that the receiver rejected; it must be a string of 1 to 128 bytes, not blank; the receiver's HTTP response to the sender`},
+		deadLetter(event.Reject{Reason: event.InvalidValue, Kind: event.MessageUser, Field: "id", ReceiverRejected: 4}): {
+			`invalid_value: id is missing or invalid in 4 events of type message.user that the receiver rejected; it must be a string of 1 to 128 bytes, not blank, and unique for each event; the sender gets status 400 for a malformed ID, but 202 for an ID that a different event has already used`},
 		deadLetter(event.Reject{Reason: event.Malformed, ReceiverRejected: 1}): {`malformed: the receiver rejected 1 event; the receiver's HTTP response`},
 		eventPrefix + `chat.ended","time":"yesterday","data":{"bot":"b","channel":"web","chat":"c"}}`: {
 			`invalid_value: time is "yesterday"; it must be an RFC 3339 timestamp with a time zone`},
