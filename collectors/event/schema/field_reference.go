@@ -46,7 +46,7 @@ func fieldTable() []byte {
 		"Common":     fieldRows(event.Kinds(), func(f *event.Field) bool { return f.In == "data" && inAllKinds(f) }),
 		"Agent":      fieldRows([]event.Kind{event.AgentTriggered}, func(f *event.Field) bool { return f.In == "data.agent" }),
 		"Kinds":      sections, "Standalone": joinNames(standalone), "NeedUser": joinNames(needUser), "Prefix": event.DefaultTypePrefix,
-		"MaxName": event.MaxName, "MaxTokens": event.MaxTokens, "MaxSeconds": event.MaxSeconds,
+		"MaxName": event.MaxName, "MaxTokens": event.MaxTokens, "MaxSeconds": event.MaxSeconds, "VersionAttribute": event.VersionAttribute,
 	})
 	if err != nil {
 		panic("BUG: " + err.Error())
