@@ -349,9 +349,9 @@ $(TOOLS)/bento: $(call pinned_by,bento) .tools/bento/main.go
 $(TOOLS)/collector: $(call pinned_by,collector) .tools/collector/main.go
 	$(go_build) -C .tools/collector -ldflags '-s -w' -o $@ .
 
-# This target produces the figures in README.md and deploy/docs/reference/capacity.md.
+# This target produces the figures in deploy/docs/reference/capacity.md.
 .PHONY: bench
-bench: ## Measure speed, freshness, scrapes and memory
+bench: $(TOOLS)/nats-server ## Measure speed, freshness, scrapes and memory
 	$(GO) test -run '^$$' -bench 'Speed|Restore' -benchtime 3x ./deploy/deploytest
 	$(GO) test -run '^$$' -bench Freshness -benchtime 1000x ./deploy/deploytest
 	$(GO) test -run '^$$' -bench Capacity -benchtime 1x ./deploy/deploytest
@@ -360,6 +360,7 @@ bench: ## Measure speed, freshness, scrapes and memory
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench 'Scrape$$/^100000$$' ./exporter/web
 	$(GO) test -run '^$$' -bench Receive -benchtime 20000x ./exporter/receive
+	NATS_SERVER=$< $(GO) test -run '^$$' -bench Chats -benchtime 1x -timeout 30m ./exporter/receive
 
 .PHONY: bench-receive
 bench-receive: $(TOOLS)/collector $(TOOLS)/nats-server ## Compare the receiver with the OpenTelemetry Collector, and measure the cost of chats

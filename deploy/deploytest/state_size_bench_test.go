@@ -35,8 +35,12 @@ func BenchmarkCapacity(b *testing.B) {
 			e := event.Event{Chat: fmt.Sprint("chat-", i), User: "user", Device: "desktop", Browser: "Firefox"}
 			apply(with(e, event.ChatStarted))
 			apply(with(e, event.MessageUser))
-			e.Message = "m-1"
 			apply(with(e, event.MessageBot))
+		})
+	})
+	b.Run("remembered response/400000", func(b *testing.B) {
+		measure(b, 400_000, 1000, 0, func(i int, apply func(event.Event)) {
+			apply(with(event.Event{Chat: "chat", User: "user", Message: fmt.Sprint("m-", i), Reviewable: true}, event.MessageBot))
 		})
 	})
 	for _, segment := range []string{"", "tenant-007"} { // the difference is the cost of remembering the segment
@@ -99,7 +103,9 @@ func measure(b *testing.B, n, ids int, later time.Duration, events func(i int, a
 		serial := 0
 		apply := func(e event.Event) {
 			serial++
-			stored += int64(time.Microsecond)
+			// Ended chats are remembered for a few seconds. If all events fell within that time,
+			// this memory would be attributed to the items.
+			stored += int64(time.Millisecond)
 			e.ID, e.Source, e.Channel = fmt.Sprint(serial), "/bots", "web"
 			if e.Bot == "" {
 				e.Bot = "shop"

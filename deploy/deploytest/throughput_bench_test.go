@@ -23,7 +23,7 @@ import (
 // on the number of cores.
 func BenchmarkSpeed(b *testing.B) {
 	const events = 1_000_000
-	url, _ := unsyncedBroker(b)
+	url, nc := unsyncedBroker(b)
 	used := ownCPU()
 	require.Zero(b, simulated(b, url, "--rate=1000000000", "--events="+strconv.Itoa(events)).ExitCode())
 	storing := ownCPU() - used
@@ -49,6 +49,12 @@ func BenchmarkSpeed(b *testing.B) {
 	b.ReportMetric(storing.Seconds()/events*1e6, "µs-server/stored")
 	b.ReportMetric(exporters/all*1e6, "µs-exporter/event")
 	b.ReportMetric((ownCPU()-used).Seconds()/all*1e6, "µs-server/read")
+
+	js, err := nc.JetStream()
+	require.NoError(b, err)
+	info, err := js.StreamInfo("BOT_EVENTS")
+	require.NoError(b, err)
+	b.ReportMetric(float64(info.State.Bytes)/events, "B-stream/event")
 }
 
 // BenchmarkFreshness measures the delay between publishing an event and seeing it in a scrape,

@@ -21,8 +21,9 @@ import (
 
 // BenchmarkChats measures what it costs to count chats from traces. Each case starts its own NATS
 // server, exporter and receivers as separate processes, and ends when the exporter has counted
-// every turn. The cases have fixed sizes, so run them with -benchtime 1x. The environment variables
-// NATS_SERVER and COLLECTOR hold the paths of nats-server and the OpenTelemetry Collector.
+// every turn. The cases have fixed sizes, so run them with -benchtime 1x. The environment variable
+// NATS_SERVER holds the path of nats-server, and the optional COLLECTOR holds the path of the
+// OpenTelemetry Collector.
 func BenchmarkChats(b *testing.B) {
 	for _, c := range []struct {
 		name      string
@@ -45,12 +46,9 @@ func BenchmarkChats(b *testing.B) {
 // cpuRequests is the number of requests over which CPU time is averaged.
 const cpuRequests = 2000
 
-// benchSpanCPU compares the CPU time of an installation with the CPU time that the Collector needs for the same requests.
+// benchSpanCPU reports the CPU time of an installation. If COLLECTOR is set, it also compares that
+// time with the CPU time that the Collector needs for the same requests.
 func benchSpanCPU(b *testing.B, load receivetest.SpanLoad, receivers int) {
-	collector := startCollector(b, proctest.Tool(b, "COLLECTOR"))
-	baseline := cpuDuring(b, func() { benchPost(b, cpuRequests, "/v1/traces", load.Request, collector.Address) }, collector)[0]
-	collector.Kill()
-
 	in := startInstallation(b, receivers)
 	took := cpuDuring(b, func() { in.count(load, cpuRequests) }, append([]*proctest.Server{in.nats, in.exporter}, in.receivers...)...)
 	var all float64
@@ -59,9 +57,6 @@ func benchSpanCPU(b *testing.B, load receivetest.SpanLoad, receivers int) {
 	}
 	inReceivers, turns := all-took[0]-took[1], float64(cpuRequests*load.Turns)
 	b.ReportMetric(0, "ns/op")
-	b.ReportMetric(inReceivers/baseline, "receivers/collector")
-	b.ReportMetric(all/baseline, "all/collector")
-	b.ReportMetric(baseline/turns, "collector-µs/turn")
 	b.ReportMetric(took[0]/turns, "nats-µs/turn")
 	b.ReportMetric(took[1]/turns, "exporter-µs/turn")
 	b.ReportMetric(inReceivers/turns, "receivers-µs/turn")
@@ -69,6 +64,16 @@ func benchSpanCPU(b *testing.B, load receivetest.SpanLoad, receivers int) {
 	if load.Chats {
 		b.ReportMetric(in.streamBytes("BOT_EVENTS_SPANS")/turns, "span-stream-B/turn")
 	}
+
+	path := os.Getenv("COLLECTOR")
+	if path == "" {
+		return
+	}
+	collector := startCollector(b, path)
+	baseline := cpuDuring(b, func() { benchPost(b, cpuRequests, "/v1/traces", load.Request, collector.Address) }, collector)[0]
+	b.ReportMetric(inReceivers/baseline, "receivers/collector")
+	b.ReportMetric(all/baseline, "all/collector")
+	b.ReportMetric(baseline/turns, "collector-µs/turn")
 }
 
 // benchMemory reports the peak resident memory of one receiver, and how much of it each turn added.
