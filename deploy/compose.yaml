@@ -106,8 +106,8 @@ services:
       - --nats.subjects=bot.events.http.>
       - --web.listen-address=:4318
       - --tokens-file=/etc/bot-exporter/tokens
-      # - --prices.file=/etc/bot-exporter/prices.json   # price list for LLM calls; also mount this file under "volumes"
-      # - --chats=shop   # count the chats of the bot "shop" from its OpenTelemetry traces
+      # - --receive.prices.file=/etc/bot-exporter/prices.json   # price list for LLM calls; also mount this file under "volumes"
+      # - --receive.chats=shop   # count the chats of the bot "shop" from its OpenTelemetry traces
     depends_on: {bot-exporter: {condition: service_healthy}}   # the exporter creates the NATS stream
     ports: ["127.0.0.1:4318:4318"]
     volumes: ["./compose.tokens:/etc/bot-exporter/tokens:ro"]

@@ -33,7 +33,8 @@ func newManual(app *kingpin.Application) *manual.Manual {
 				"therefore have no variable: --column, --role and --date-order; " +
 				"--bot and --channel of report; --format and --output of why; --from, --to and --output of " +
 				"verdict; --bot, --channel and --format of backfill; and --events, --from, --to, --bot, --channel, --format and --output " +
-				"of replay and check."},
+				"of replay and check. For the same reason, the --receive.* flags of receive and check have their own variables, which " +
+				"the help of each flag names."},
 			{Title: "Exit codes", Text: "The exit code is 0 on success and 1 if the command fails. " +
 				"It is 2 if the command line is invalid or an input file cannot be read. The help of a command describes any exceptions."},
 		},

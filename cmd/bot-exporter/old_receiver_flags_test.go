@@ -22,14 +22,13 @@ func TestHelpShowsOnlyTheReceiverFlagsOfServe(t *testing.T) {
 	}
 }
 
-func TestReceiveReadsTheVariablesOfServe(t *testing.T) {
+func TestVariablesOfServeDoNotChangeASeparateReceiver(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_RECEIVE_TOKENS_FILE", writeTempFile(t, "tokens", "t"))
-	t.Setenv("BOT_EXPORTER_RECEIVE_OTLP_MAX_BYTES", "lots")
 	natsURL, _ := startBroker(t)
 	r := startReceive(t, "--nats.url="+natsURL)
-	require.Equal(t, http.StatusUnauthorized, postEvent(t, r.Address, "1"))
-	require.Equal(t, http.StatusAccepted, postEvent(t, r.Address, "1", func(r *http.Request) { r.Header.Set("Authorization", "Bearer t") }))
-	require.Contains(t, r.Err.String(), "ignoring BOT_EXPORTER_RECEIVE_OTLP_MAX_BYTES")
+	r.Ready()
+	require.Equal(t, http.StatusAccepted, postEvent(t, r.Address, "1"))
+	require.Contains(t, r.Err.String(), "ignoring BOT_EXPORTER_RECEIVE_TOKENS_FILE")
 }
 
 func TestErrorNamesTheOldVariableThatSetAReceiverFlag(t *testing.T) {
@@ -43,9 +42,8 @@ func TestCheckAcceptsBothNamesOfTheReceiverFlags(t *testing.T) {
 	for _, c := range []struct{ name, variables, flag, want string }{
 		{"current flag", "", "--receive.chats=shop", "Found: 1 chat"},
 		{"old flag", "", "--chats=shop", "Found: 1 chat"},
-		{"current variable", "RECEIVE=true RECEIVE_CHATS=shop", "", "Found: 1 chat"},
-		{"old variable", "CHATS=shop", "", "Found: 1 chat"},
-		{"old flag before the current variable", "RECEIVE_CHATS=shop", "--chats=bank", "has not enabled chat metrics"},
+		{"variable", "CHATS=shop", "", "Found: 1 chat"},
+		{"flag before the variable", "CHATS=shop", "--receive.chats=bank", "has not enabled chat metrics"},
 	} {
 		t.Run(c.name, func(t *testing.T) {
 			for variable := range strings.FieldsSeq(c.variables) {

@@ -1,7 +1,6 @@
 package cli
 
 import (
-	"strconv"
 	"strings"
 	"time"
 
@@ -45,12 +44,6 @@ func (v lenientValue) IsBoolFlag() bool {
 func (v lenientValue) IsCumulative() bool {
 	c, ok := v.Value.(interface{ IsCumulative() bool })
 	return ok && c.IsCumulative()
-}
-
-// IsTrue reports whether a boolean flag would take text as true.
-func IsTrue(text string) bool {
-	value, err := strconv.ParseBool(normalizeValue(text))
-	return err == nil && value
 }
 
 // normalizeValue rewrites a value in the form that flags and settings expect. For example, WARN

@@ -9,38 +9,29 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 )
 
-const receiverFlagPrefix = "receive."
-
 // OldReceiverFlag returns the name that a --receive.* flag has in released versions of the receive
 // and check commands. It returns "" for other flags.
 func OldReceiverFlag(name string) string {
 	if name == "receive.listen-address" {
 		return "web.listen-address"
 	}
-	if old, ok := strings.CutPrefix(name, receiverFlagPrefix); ok {
+	if old, ok := strings.CutPrefix(name, "receive."); ok {
 		return old
 	}
 	return ""
 }
 
-// ReceiverFlags makes a command accept the old names of its --receive.* flags as hidden flags. A
-// setting takes its value from the first of these sources that has one:
+// ReceiverFlags makes a command accept the old names of its --receive.* flags as hidden flags.
 //
-//  1. The command line, under either name.
-//  2. The variable of the old name, such as BOT_EXPORTER_TOKENS_FILE.
-//  3. The variable of the current name, such as BOT_EXPORTER_RECEIVE_TOKENS_FILE.
-//  4. The default.
-//
-// The current variables rank low because released versions read them only in the serve command,
-// which may share its environment with this command.
-type ReceiverFlags struct{ flags []*receiverFlag }
+// Only the old names have environment variables, such as BOT_EXPORTER_TOKENS_FILE. The
+// BOT_EXPORTER_RECEIVE_* variables belong to the serve command, which may share its environment
+// with this command. Reading them here would give both receivers the same address and tokens.
+type ReceiverFlags []*receiverFlag
 
 // receiverFlag is one setting with its two names.
 type receiverFlag struct {
 	current, old spelling
 	target       kingpin.Value // parses and stores the value that Resolve selects
-	defaults     []string
-	variable     string // the current name's variable, if the value came from it
 }
 
 // spelling is a kingpin.Value that records the values of one flag without parsing them.
@@ -48,7 +39,7 @@ type spelling struct {
 	name          string
 	repeatable    bool
 	onCommandLine bool
-	values        []string // from the command line, or else from kingpin's variable or default
+	values        []string // from the command line, or else from the variable or the default
 }
 
 func (s *spelling) Set(text string) error {
@@ -67,26 +58,14 @@ func (s *spelling) commandLineValues() []string {
 	return s.values
 }
 
-// variable returns the name of the flag's environment variable.
+// variable returns the name that kingpin gives the flag's environment variable.
 func (s *spelling) variable() string {
 	return "BOT_EXPORTER_" + strings.ToUpper(strings.NewReplacer(".", "_", "-", "_").Replace(s.name))
 }
 
-// variableValues returns the values in the flag's environment variable, split as kingpin does.
-func (s *spelling) variableValues() []string {
-	text := os.Getenv(s.variable())
-	switch {
-	case text == "":
-		return nil
-	case s.repeatable:
-		return strings.Split(strings.TrimSuffix(text, "\n"), "\n")
-	}
-	return []string{text}
-}
-
 // AddOldReceiverFlags adds the old name of each --receive.* flag that cmd has. These flags get their
 // values only when the command calls [ReceiverFlags.Resolve].
-func AddOldReceiverFlags(cmd *kingpin.CmdClause) *ReceiverFlags {
+func AddOldReceiverFlags(cmd *kingpin.CmdClause) ReceiverFlags {
 	var all ReceiverFlags
 	for _, model := range cmd.Model().Flags {
 		oldName := OldReceiverFlag(model.Name)
@@ -95,45 +74,30 @@ func AddOldReceiverFlags(cmd *kingpin.CmdClause) *ReceiverFlags {
 		}
 		target := lenientValue{model.Value}
 		f := &receiverFlag{
-			current:  spelling{name: model.Name, repeatable: target.IsCumulative()},
-			old:      spelling{name: oldName, repeatable: target.IsCumulative()},
-			target:   target,
-			defaults: model.Default,
+			current: spelling{name: model.Name, repeatable: target.IsCumulative()},
+			old:     spelling{name: oldName, repeatable: target.IsCumulative()},
+			target:  target,
 		}
-		cmd.GetFlag(model.Name).NoEnvar().IsSetByUser(&f.current.onCommandLine).SetValue(&f.current)
+		current := cmd.GetFlag(model.Name)
+		current.Help(fmt.Sprintf("%s Variable: %s.", model.Help, f.old.variable()))
+		current.NoEnvar().IsSetByUser(&f.current.onCommandLine).SetValue(&f.current)
 		cmd.Flag(oldName, model.Help).Hidden().Default(model.Default...).IsSetByUser(&f.old.onCommandLine).SetValue(&f.old)
-		all.flags = append(all.flags, f)
+		all = append(all, f)
 	}
-	return &all
+	return all
 }
 
-// Resolve gives each setting its value. An invalid value in a BOT_EXPORTER_RECEIVE_* variable causes
-// only a warning.
-func (r *ReceiverFlags) Resolve(warn WarnFunc) error { return r.ResolveWithoutVariables("", warn) }
-
-// ResolveWithoutVariables is like Resolve, but ignores the BOT_EXPORTER_RECEIVE_* variables for the
-// given reason, unless the reason is empty.
-func (r *ReceiverFlags) ResolveWithoutVariables(reason string, warn WarnFunc) error {
-	for _, f := range r.flags {
-		if err := f.resolve(reason, warn); err != nil {
+// Resolve gives each setting its value from the command line, the variable or the default.
+func (flags ReceiverFlags) Resolve(warn WarnFunc) error {
+	for _, f := range flags {
+		if err := f.resolve(warn); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// Variables returns the BOT_EXPORTER_RECEIVE_* variables from which the named flags got their values.
-func (r *ReceiverFlags) Variables(names ...string) []string {
-	var variables []string
-	for _, f := range r.flags {
-		if f.variable != "" && slices.Contains(names, f.current.name) {
-			variables = append(variables, f.variable)
-		}
-	}
-	return variables
-}
-
-func (f *receiverFlag) resolve(reasonToIgnore string, warn WarnFunc) error {
+func (f *receiverFlag) resolve(warn WarnFunc) error {
 	given := slices.Concat(f.old.commandLineValues(), f.current.commandLineValues())
 	if len(given) > 1 && !f.current.repeatable {
 		return fmt.Errorf("--%s and its old name --%s are both set; remove one of them", f.current.name, f.old.name)
@@ -141,28 +105,11 @@ func (f *receiverFlag) resolve(reasonToIgnore string, warn WarnFunc) error {
 	if len(given) > 0 {
 		return f.set(given)
 	}
-
-	variable := f.current.variable()
-	values := f.current.variableValues()
-	if oldValues := f.old.variableValues(); oldValues != nil {
-		if values != nil && !slices.Equal(values, oldValues) {
-			warn(fmt.Sprintf("ignoring %s because %s is also set and takes precedence", variable, f.old.variable()))
-		}
-		return f.set(oldValues)
+	if os.Getenv(f.current.variable()) != "" && os.Getenv(f.old.variable()) == "" {
+		warn(fmt.Sprintf("ignoring %s, which applies only to the serve command; for this command, set --%s or %s",
+			f.current.variable(), f.current.name, f.old.variable()))
 	}
-	if values == nil {
-		return f.set(f.defaults)
-	}
-	if reasonToIgnore != "" {
-		warn(fmt.Sprintf("ignoring %s because %s; to change this receiver, use --%s", variable, reasonToIgnore, f.current.name))
-		return f.set(f.defaults)
-	}
-	if err := f.set(values); err != nil {
-		warn(fmt.Sprintf("ignoring %s: %s", variable, err))
-		return f.set(f.defaults)
-	}
-	f.variable = variable
-	return nil
+	return f.set(f.old.values)
 }
 
 func (f *receiverFlag) set(values []string) error {

@@ -36,7 +36,7 @@ func TestShutdownWaitsForGRPCCalls(t *testing.T) {
 				defer time.Sleep(time.Hour) // Let all goroutines exit.
 				none, l := "", make(proctest.Pipes)
 				var r receiver
-				r.addFlags(kingpin.New("", ""), defaultReceiveAddress)
+				r.addFlags(kingpin.New("", ""))
 				r.web, r.listeners = &toolkit.FlagConfig{WebConfigFile: &none}, []net.Listener{l}
 				ctx, stop := context.WithTimeout(t.Context(), time.Second)
 				defer stop()

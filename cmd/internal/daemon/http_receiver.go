@@ -64,15 +64,14 @@ const (
 	addressFlag   = "receive.listen-address"
 	webConfigFlag = "receive.web.config.file"
 	tokensFlag    = "receive.tokens-file"
-	pricesFlag    = "receive.prices.file"
 )
 
 // addFlags adds the receiver flags that the receive and serve commands share.
-func (r *receiver) addFlags(c cli.FlagSet, defaultAddress string) {
+func (r *receiver) addFlags(c cli.FlagSet) {
 	r.web = &toolkit.FlagConfig{WebSystemdSocket: new(bool)}
 	r.web.WebListenAddresses = c.Flag(addressFlag, "Address (host:port) on which to accept events. Can be repeated. An address other "+
 		"than loopback requires authentication, which you configure with --receive.tokens-file or --receive.web.config.file.").
-		Default(defaultAddress).Strings()
+		Default(defaultReceiveAddress).Strings()
 	r.web.WebConfigFile = c.Flag(webConfigFlag, "File that configures TLS and basic authentication for the event receiver. It is a "+
 		"Prometheus web configuration file.").PlaceHolder("FILE").String()
 	r.tokens = c.Flag(tokensFlag, "File that lists the accepted authentication tokens, one per line. Lines that start with # "+
@@ -82,9 +81,9 @@ func (r *receiver) addFlags(c cli.FlagSet, defaultAddress string) {
 	maxBytes := c.Flag("receive.otlp.max-bytes",
 		"Maximum size of an OTLP request, before and after decompression. CloudEvents requests are always limited to 4MB.").
 		Default("64MB").Bytes()
-	r.prices = c.Flag(pricesFlag, "Price list that is used to calculate the cost of LLM calls that do not report a cost. The "+
-		"file must have the format of LiteLLM's model_prices_and_context_window.json. It is reloaded when it changes. Models with "+
-		"an implausible price are skipped with a warning.").PlaceHolder("FILE").String()
+	r.prices = c.Flag("receive.prices.file", "Price list that is used to calculate the cost of LLM calls that do not report a cost. "+
+		"The file must have the format of LiteLLM's model_prices_and_context_window.json. It is reloaded when it changes. Models "+
+		"with an implausible price are skipped with a warning.").PlaceHolder("FILE").String()
 	r.maxOTLPBytes = func() int64 { return int64(*maxBytes) }
 	r.chatBots = c.Flag("receive.chats", "Name of a bot whose chats are counted from its OpenTelemetry traces. Can be repeated. "+
 		"Alternatively, set bot.chats=true in the bot's OTEL_RESOURCE_ATTRIBUTES. Do not enable this for a bot that also sends "+
@@ -109,7 +108,7 @@ func (r *receiver) addFlags(c cli.FlagSet, defaultAddress string) {
 func addReceiveFlags(c cli.FlagSet) (on *bool, r *receiver) {
 	on = c.Flag("receive", "Also accept events over HTTP, like the receive command. Requires --nats.embedded.").Bool()
 	r = &receiver{}
-	r.addFlags(c, defaultReceiveAddress)
+	r.addFlags(c)
 	return on, r
 }
 
@@ -149,7 +148,6 @@ func (r *receiver) listen() error {
 		l, err := listen(address)
 		if err != nil {
 			r.close()
-			r.listeners = nil
 			return r.listenError(address, err)
 		}
 		r.listeners = append(r.listeners, l)

@@ -91,7 +91,7 @@ func TestStoppingReceiverFailsHTTPAndGRPCProbes(t *testing.T) {
 		defer time.Sleep(time.Hour) // Let all goroutines exit.
 		none, l := "", make(proctest.Pipes)
 		var r receiver
-		r.addFlags(kingpin.New("", ""), defaultReceiveAddress)
+		r.addFlags(kingpin.New("", ""))
 		r.web, r.listeners = &toolkit.FlagConfig{WebConfigFile: &none}, []net.Listener{l}
 		ctx, stop := context.WithCancel(t.Context())
 		done := make(chan error)

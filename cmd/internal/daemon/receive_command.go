@@ -19,11 +19,10 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("receive", "Accept CloudEvents over HTTP, and OTLP traces over HTTP or gRPC.\n\n"+
 		"The receiver publishes the events to NATS, using the first pattern in --nats.subjects. A separate exporter (the serve "+
 		"command) counts them. The receiver responds with a success status only after JetStream has stored the events.\n\n"+
-		"The --receive.* flags are the same as for the serve command. Because both commands may share one environment, this command "+
-		"ignores a BOT_EXPORTER_RECEIVE_* variable with a warning if it cannot start with the value, or if BOT_EXPORTER_RECEIVE "+
-		"is true. Use flags for settings that must not be ignored, such as the token file.")
+		"The --receive.* flags are the same as for the serve command, but they have other environment variables, so that both "+
+		"commands can share one environment.")
 	settings, logs, broker := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "info"), cli.AddNATSFlags(cmd)
-	r := addSeparateReceiverFlags(cmd, defaultReceiveAddress)
+	r, receiverFlags := addSeparateReceiverFlags(cmd)
 	debug := cmd.Flag("debug.listen-address", "Loopback address (host:port) on which to serve Go profiles at /debug/pprof/. Disabled "+
 		"by default.").PlaceHolder("ADDRESS").String()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
@@ -37,7 +36,10 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		if err := r.configureAndListen(log.WarnConfig); err != nil {
+		if err := receiverFlags.Resolve(log.WarnConfig); err != nil {
+			return 2, err
+		}
+		if err := r.listen(); err != nil {
 			return 2, err
 		}
 		defer r.close()
@@ -69,4 +71,14 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 		go relaxGC(ctx, func() bool { return false })
 		return 0, r.serve(ctx, nc, receive.Config{Events: cfg.Events, Subject: subject, Log: log.Logger, Chats: chats})
 	}
+}
+
+// addSeparateReceiverFlags adds the receiver's flags, with their old names, to the receive command.
+func addSeparateReceiverFlags(cmd *kingpin.CmdClause) (*receiver, cli.ReceiverFlags) {
+	r := &receiver{}
+	r.addFlags(cmd)
+	flags := cli.AddOldReceiverFlags(cmd)
+	r.web.WebSystemdSocket = cmd.Flag("web.systemd-socket", "Accept events on the sockets of a systemd socket unit instead of "+
+		"--receive.listen-address (Linux only). Requires authentication.").Bool()
+	return r, flags
 }

@@ -124,25 +124,25 @@ receiver:
   # Its key "prometheus" contains the token that the ServiceMonitor or PodMonitor uses for scraping, which must also be
   # listed in "tokens". If the monitor is in another namespace, create the Secret there too.
   existingSecret: ""
-  # -- Key in the same Secret that contains an LLM price list (--prices.file). A Secret is limited to 1 MiB, so include
+  # -- Key in the same Secret that contains an LLM price list. A Secret is limited to 1 MiB, so include
   # only the models that you use.
   pricesKey: ""
-  # -- Names of the bots whose chats are counted from their traces (--chats). A bot can also opt in by setting the
+  # -- Names of the bots whose chats are counted from their traces. A bot can also opt in by setting the
   # resource attribute bot.chats=true.
   chats: []
-  # -- Names of the tools that an AI agent calls to request a handover to a human agent (--chats.human-tool). If empty,
+  # -- Names of the tools that an AI agent calls to request a handover to a human agent. If empty,
   # a built-in list of common names is used.
   humanTools: []
-  # -- Span attributes that contain the conversation ID (--chats.conversation-attribute). They take precedence over the
+  # -- Span attributes that contain the conversation ID. They take precedence over the
   # built-in attribute names.
   conversationAttributes: []
-  # -- Span attributes that contain the user ID (--chats.user-attribute). They take precedence over the built-in
+  # -- Span attributes that contain the user ID. They take precedence over the built-in
   # attribute names.
   userAttributes: []
-  # -- Span or resource attributes that contain the bot's version (--version-attribute). They take precedence over the
+  # -- Span or resource attributes that contain the bot's version. They take precedence over the
   # built-in attribute names, such as service.version.
   versionAttributes: []
-  # -- Span or resource attributes that contain the segment, such as a customer, a plan or a region (--segment-attribute).
+  # -- Span or resource attributes that contain the segment, such as a customer, a plan or a region.
   # They take precedence over bot.segment.
   segmentAttributes: []
   nats:

@@ -28,8 +28,8 @@ spec:
             - receive
             - --nats.url=$(BOT_EXPORTER_NATS_URL)   # Keep this flag second, because existing overlays patch it by index.
             - --tokens-file=/etc/bot-exporter/tokens/tokens
-            # - --prices.file=/etc/bot-exporter/tokens/prices.json   # Reads an LLM price list from the same Secret as the tokens.
-            # - --chats=shop   # Counts the chats of the bot "shop" from its traces.
+            # - --receive.prices.file=/etc/bot-exporter/tokens/prices.json   # Reads an LLM price list from the same Secret as the tokens.
+            # - --receive.chats=shop   # Counts the chats of the bot "shop" from its traces.
             - --web.listen-address=:4318
           env:
             - {name: GOMEMLIMIT, value: 1840MiB}   # 90% of the memory limit

@@ -1,0 +1,89 @@
+package daemon
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/alecthomas/kingpin/v2"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// parseReceiverFlags configures the receiver of the receive command from args and from variables,
+// which are given without the prefix BOT_EXPORTER_.
+func parseReceiverFlags(t *testing.T, variables, args string) (r *receiver, warnings string) {
+	t.Helper()
+	for variable := range strings.FieldsSeq(variables) {
+		name, value, _ := strings.Cut(variable, "=")
+		t.Setenv("BOT_EXPORTER_"+name, value)
+	}
+	app := kingpin.New("bot-exporter", "").DefaultEnvars()
+	r, flags := addSeparateReceiverFlags(app.Command("receive", ""))
+	_, err := app.Parse(strings.Fields("receive " + args))
+	require.NoError(t, err)
+	require.NoError(t, flags.Resolve(func(text string) { warnings += text + "\n" }))
+	return r, warnings
+}
+
+func TestOldReceiverFlagsKeepTheirMeaning(t *testing.T) {
+	var currentFlags, oldFlags, variables string
+	for _, s := range []struct{ current, old, variable, value string }{
+		{"receive.listen-address", "web.listen-address", "WEB_LISTEN_ADDRESS", "localhost:0"},
+		{"receive.web.config.file", "web.config.file", "WEB_CONFIG_FILE", "web.yml"},
+		{"receive.tokens-file", "tokens-file", "TOKENS_FILE", "tokens"},
+		{"receive.prices.file", "prices.file", "PRICES_FILE", "prices.json"},
+		{"receive.otlp.max-bytes", "otlp.max-bytes", "OTLP_MAX_BYTES", "100"},
+		{"receive.chats", "chats", "CHATS", "shop"},
+		{"receive.chats.human-tool", "chats.human-tool", "CHATS_HUMAN_TOOL", "page"},
+		{"receive.chats.conversation-attribute", "chats.conversation-attribute", "CHATS_CONVERSATION_ATTRIBUTE", "ticket"},
+		{"receive.chats.user-attribute", "chats.user-attribute", "CHATS_USER_ATTRIBUTE", "customer"},
+		{"receive.version-attribute", "version-attribute", "VERSION_ATTRIBUTE", "build"},
+		{"receive.segment-attribute", "segment-attribute", "SEGMENT_ATTRIBUTE", "tenant"},
+	} {
+		currentFlags += " --" + s.current + "=" + s.value
+		oldFlags += " --" + s.old + "=" + s.value
+		variables += " " + s.variable + "=" + s.value
+	}
+	for name, source := range map[string]struct{ variables, args string }{
+		"current flags": {args: currentFlags},
+		"old flags":     {args: oldFlags},
+		"variables":     {variables: variables},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r, warnings := parseReceiverFlags(t, source.variables, source.args)
+			assert.Empty(t, warnings)
+			assert.Equal(t, []string{"web.yml", "tokens", "prices.json"}, []string{*r.web.WebConfigFile, *r.tokens, *r.prices})
+			assert.EqualValues(t, 100, r.maxOTLPBytes())
+			assert.Equal(t, [][]string{{"localhost:0"}, {"shop"}, {"page"}, {"ticket"}, {"customer"}, {"build"}, {"tenant"}},
+				[][]string{*r.web.WebListenAddresses, *r.chatBots, *r.handoverTools,
+					r.attributes.Conversation, r.attributes.User, r.attributes.Version, r.attributes.Segment})
+		})
+	}
+}
+
+func TestReceiverSharesItsEnvironmentWithServe(t *testing.T) {
+	for _, c := range []struct {
+		name, variables, args string
+		want                  string // the addresses, token file and bots that are in force
+		warning               string
+	}{
+		{name: "variables of serve", variables: "RECEIVE_LISTEN_ADDRESS=127.0.0.2:1 RECEIVE_TOKENS_FILE=tokens RECEIVE_OTLP_MAX_BYTES=lots",
+			want:    defaultReceiveAddress,
+			warning: "ignoring BOT_EXPORTER_RECEIVE_TOKENS_FILE, which applies only to the serve command; for this command, set --receive.tokens-file or BOT_EXPORTER_TOKENS_FILE"},
+		{name: "one variable for each command", variables: "TOKENS_FILE=own RECEIVE_TOKENS_FILE=other", want: defaultReceiveAddress + " own"},
+		{name: "flag beside a variable of serve", variables: "RECEIVE_TOKENS_FILE=other", args: "--tokens-file=own", want: defaultReceiveAddress + " own"},
+		{name: "current flag before the variable", variables: "WEB_LISTEN_ADDRESS=:9850", args: "--receive.listen-address=127.0.0.3:1", want: "127.0.0.3:1"},
+		{name: "empty flag before the variable", variables: "TOKENS_FILE=tokens", args: "--receive.tokens-file=", want: defaultReceiveAddress},
+		{name: "repeatable flags add up", variables: "CHATS=other", args: "--chats=shop --receive.chats=bank", want: defaultReceiveAddress + " shop bank"},
+	} {
+		t.Run(c.name, func(t *testing.T) {
+			r, warnings := parseReceiverFlags(t, c.variables, c.args)
+			got := append(*r.web.WebListenAddresses, *r.tokens)
+			got = append(got, *r.chatBots...)
+			assert.Equal(t, strings.Fields(c.want), strings.Fields(strings.Join(got, " ")))
+			assert.EqualValues(t, 64<<20, r.maxOTLPBytes())
+			assert.Contains(t, warnings, c.warning)
+			assert.Equal(t, c.warning == "", warnings == "", warnings)
+		})
+	}
+}
