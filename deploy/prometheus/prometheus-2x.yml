@@ -18,7 +18,7 @@ scrape_configs:
     # Keep the exporter's labels, such as channel or version, even if the target has labels with the same names.
     honor_labels: true
     # The sample limit is the exporter's limits.series setting plus room for its other metrics.
-    # For the size of a scrape response at that limit, see ../docs/reference/capacity.md.
+    # For the size of a scrape response, see ../docs/reference/capacity.md.
     sample_limit: 600000
     body_size_limit: 100MB
     # List each replica as a separate target. Do not scrape through a load balancer.

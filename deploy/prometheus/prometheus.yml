@@ -21,7 +21,7 @@ scrape_configs:
     scrape_native_histograms: true
     always_scrape_classic_histograms: true   # The dashboards and rules query the classic buckets.
     # The sample limit is the exporter's limits.series setting plus room for its other metrics.
-    # For the size of a scrape response at that limit, see ../docs/reference/capacity.md.
+    # For the size of a scrape response, see ../docs/reference/capacity.md.
     sample_limit: 600000
     body_size_limit: 100MB
     # List each replica as a separate target. Do not scrape through a load balancer.

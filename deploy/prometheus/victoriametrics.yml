@@ -13,7 +13,7 @@ scrape_configs:
     # Keep the exporter's labels, such as channel or version, even if the target has labels with the same names.
     honor_labels: true
     # The sample limit is the exporter's limits.series setting plus room for its other metrics.
-    # For the size of a scrape response at that limit, see ../docs/reference/capacity.md.
+    # For the size of a scrape response, see ../docs/reference/capacity.md.
     sample_limit: 600000
     max_scrape_size: 100MB   # By default, VictoriaMetrics rejects responses larger than 16 MiB.
     # List each replica as a separate target. Do not scrape through a load balancer.

@@ -30,11 +30,13 @@ func BenchmarkScrape(b *testing.B) {
 			b.Run(fmt.Sprintf("%d/%s", series, f.name), func(b *testing.B) {
 				r := httptest.NewRequest(http.MethodGet, "/metrics", nil)
 				r.Header.Set("Accept", f.accept)
-				e.handler.ServeHTTP(discard{}, r)
+				first := httptest.NewRecorder()
+				e.handler.ServeHTTP(first, r)
 				b.ReportAllocs()
 				for b.Loop() {
 					e.handler.ServeHTTP(discard{}, r)
 				}
+				b.ReportMetric(float64(first.Body.Len()), "B-response")
 			})
 		}
 	}
