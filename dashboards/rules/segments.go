@@ -102,8 +102,9 @@ func (r segmentRule) worseThanUsual(s promql.Scope, minFactor float64) Alert {
 	a.Summary = segmentPrefix + count + segmentVerb + " in the last " + r.window.words() + ", which is unusually many."
 	a.Description = r.description(count)
 	a.Threshold = fmt.Sprintf("k / (c + %d) is above its usual value × %s, where k is the number of a segment's escalated chats "+
-		"in the last %s, and c the number of its contained chats. The same applies to abandoned chats. There must be at least %d "+
-		"affected chats, and a usual value below %v counts as %[5]v", containedPadding, formula, r.window, segmentMinSample, segmentMinUsual)
+		"in the last %s, and c is the number of its contained, resolved and transferred chats. The same applies to abandoned chats. "+
+		"There must be at least %d affected chats, and a usual value below %v counts as %[5]v",
+		containedPadding, formula, r.window, segmentMinSample, segmentMinUsual)
 	return a
 }
 
