@@ -97,7 +97,10 @@ func (m *machine) backUpAndRestoreServer() {
 			}
 		}
 	}
+	const tokenSettings = "/etc/systemd/system/bot-exporter.service.d/tokens.conf"
+	m.run("rm", tokenSettings)
 	m.paste(section(m.t, recoveryGuide, "Restore a single server")[0])
+	m.run("test", "-e", tokenSettings)
 	m.paste(block(m.t, "deploy/"+recoveryGuide, "systemctl start bot-exporter"))
 }
 
