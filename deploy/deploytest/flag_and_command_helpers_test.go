@@ -32,6 +32,8 @@ type usage struct {
 var (
 	commandLine = regexp.MustCompile(`^([a-z][a-z -]*?)(?: (?:\[<|<|--).*)?$`)
 	flagName    = regexp.MustCompile(`--(\[no-\])?([a-z][a-z0-9.-]*)`)
+	// ownVariable matches a variable that the help names because it differs from its flag's name.
+	ownVariable = regexp.MustCompile(`Variable:\s+(BOT_EXPORTER_\w+)`)
 )
 
 // help parses the output of --help-long, in which commands start in the first column and their
@@ -62,6 +64,9 @@ func help(t *testing.T) usage {
 			continue
 		}
 		add(command, line)
+	}
+	for _, m := range ownVariable.FindAllStringSubmatch(out, -1) {
+		u.env[m[1]] = true
 	}
 	require.Contains(t, u.flags["serve"], "storage.path")
 	require.Contains(t, u.flags["simulate"], "csat-mean")

@@ -16,7 +16,9 @@ import (
 )
 
 var (
-	listens = regexp.MustCompile(`--(?:web|receive)\.listen-address=\S*:(\d+)`)
+	listens = regexp.MustCompile(`--web\.listen-address=\S*:(\d+)`)
+	// receiverListens matches the address flag of the receive command under both of its names.
+	receiverListens = regexp.MustCompile(`--(?:web|receive)\.listen-address=\S*:(\d+)`)
 	// filePath matches an absolute path in a container's argument or environment variable.
 	filePath = regexp.MustCompile(`(?:^|[=@])(/[\w./-]+)`)
 )
@@ -196,9 +198,14 @@ func checkMounts(t *testing.T, c manifest, volumes []any, data map[any]manifest)
 func checkPorts(t *testing.T, c manifest, ports map[any]any) {
 	t.Helper()
 	args := expandedArgs(t, c)
-	m := listens.FindStringSubmatch(args)
+	command := arguments(t, c)[0]
+	address := listens
+	if command == "receive" {
+		address = receiverListens
+	}
+	m := address.FindStringSubmatch(args)
 	if m == nil {
-		m = listens.FindStringSubmatch(succeeds(t, ".", proctest.Program(t), arguments(t, c)[0], "--help"))
+		m = address.FindStringSubmatch(succeeds(t, ".", proctest.Program(t), command, "--help"))
 	}
 	require.NotNil(t, m, args)
 	assert.Len(t, ports, 1)
