@@ -37,11 +37,20 @@ func (s *Span) isScore() bool {
 	return s.start == 0 && s.name == evaluationEvent && (s.scope == scoreScope || s.scope == scoreDeletionScope)
 }
 
+// isSessionScore reports whether the span is a score that names only a session.
+func (s *Span) isSessionScore() bool { return s.scope == scoreScope && len(s.links) == 0 }
+
 // addScore queues a score or the deletion of a score. It reports whether the score's bot is already
 // known, without which its scale cannot be decided.
 func (c *TurnAssembler) addScore(s *Step) (hasBot bool) {
 	if s.bot == UnknownService {
 		s.bot = "" // if the score finds no turn either, it is rejected instead of creating a bot
+	}
+	if s.isSessionScore() {
+		// Several bots can use the same session ID, and the scored turn may not have been counted yet.
+		// The bot is therefore known only when the score is matched.
+		c.votes.scores.add(vote{step: s, arrivedAt: c.now, needsScale: true})
+		return false
 	}
 	if t := c.scoredTurn(s); t != nil {
 		s.bot = t.origin.Value().bot
@@ -77,7 +86,7 @@ func (p *scoreState) add(v vote) {
 	s := v.step
 	p.count++
 	v.scoreNumber = p.count
-	if s.scope == scoreScope && len(s.links) == 0 {
+	if s.isSessionScore() {
 		p.delayed = append(p.delayed, v)
 	} else {
 		p.immediate = append(p.immediate, v)

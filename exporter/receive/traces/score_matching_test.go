@@ -143,6 +143,17 @@ func TestScoresFindTheirTurns(t *testing.T) {
 			s.path.Bot = "shop"
 			s.score(`"sessionId": "c", "name": "csat", "value": 4`)
 		}, []string{"shop CSAT in c"}},
+		"another bot has the session while the path's turn is still on its way": {func(s *scoreScenario) {
+			counted(s)
+			s.turn("bank", 2, 1)
+			s.path.Bot = "bank"
+			s.score(`"sessionId": "c", "name": "csat", "value": 4`)
+		}, []string{"bank CSAT in c"}},
+		"without a path, the session's last turn is still on its way": {func(s *scoreScenario) {
+			counted(s)
+			s.turn("bank", 2, 1)
+			s.score(`"sessionId": "c", "name": "csat", "value": 4`)
+		}, []string{"bank CSAT in c"}},
 		"no turn":                  {func(s *scoreScenario) { s.path.Bot = "shop"; s.score(up); s.score(up) }, []string{`shop evaluation in ""`}},
 		"neither a turn nor a bot": {func(s *scoreScenario) { s.score(up) }, []string{"rejected for data.bot"}},
 	} {
