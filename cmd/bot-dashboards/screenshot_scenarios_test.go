@@ -6,9 +6,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -42,6 +44,7 @@ type scenarioBot struct {
 	channel      string        // the bot's only channel; empty for all channels
 	silent       time.Duration // how long before the end the bot stopped replying; 0 if it still replies
 	released     time.Duration // how long before the end a release doubled the bot's fallbacks; 0 for no release
+	understaffed time.Duration // how long before the end handovers and waits began to rise; 0 if they did not
 
 	// edit, if set, returns the events that replace a simulated event.
 	edit func(ago time.Duration, e event.Event) []event.Event
@@ -54,9 +57,18 @@ func scenarios() map[string]scenario {
 	bank := scenarioBot{name: "bank", role: simulate.Bank, chatsPerHour: 80}
 	support := scenarioBot{name: "support", role: simulate.Bank, chatsPerHour: 24, channel: "web"}
 	failing, released, silent := shop, shop, support
-	failing.chatsPerHour, failing.edit = 400, providerOutage("openai", 25*time.Minute) // enough calls for the fastest alert
+	failing.chatsPerHour, failing.edit = 400, providerOutage(25*time.Minute, 0) // enough calls for the fastest alert
 	released.released, silent.silent = 6*time.Hour, 50*time.Minute
+	smallOutage := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: providerOutage(55*time.Minute, 0)}
+	pastOutage := scenarioBot{name: "helpdesk", chatsPerHour: 90, channel: "web", edit: providerOutage(65*time.Hour, 64*time.Hour)}
+	understaffed := scenarioBot{name: "returns", chatsPerHour: 120, channel: "web", understaffed: 4 * time.Hour}
+	tenants := scenarioBot{name: "portal", chatsPerHour: 260, channel: "web", edit: brokenCustomer("monarch", 9*time.Hour)}
 	return map[string]scenario{
+		"small-outage":    {bots: []scenarioBot{smallOutage, bank}, past: twoWeeks, alert: "BotModelErrorsHigh"},
+		"past-outage":     {bots: []scenarioBot{pastOutage, bank}, past: twoWeeks},
+		"handover":        {bots: []scenarioBot{understaffed, bank}, past: twoWeeks, alert: "BotHandoverRateHigh"},
+		"broken-customer": {bots: []scenarioBot{tenants, bank}, past: twoWeeks, alert: "BotSegmentUnhealthy"},
+
 		"calm":    {bots: []scenarioBot{shop, bank, support}, past: twoWeeks},
 		"outage":  {bots: []scenarioBot{failing, bank, support}, past: twoWeeks, alert: "BotModelErrorsHigh"},
 		"silent":  {bots: []scenarioBot{shop, bank, silent}, past: twoWeeks, alert: "BotSilent"},
@@ -94,14 +106,32 @@ func fortyBots() []scenarioBot {
 	return bots
 }
 
-// providerOutage returns an edit that makes 29 of 30 LLM calls to a provider fail.
-func providerOutage(provider string, since time.Duration) func(time.Duration, event.Event) []event.Event {
+// providerOutage returns an edit that makes 29 of 30 LLM calls to the main provider fail. The outage
+// begins and ends the given times before the end of the scenario.
+func providerOutage(since, until time.Duration) func(time.Duration, event.Event) []event.Event {
 	calls := 0
 	return func(ago time.Duration, e event.Event) []event.Event {
-		if ago <= since && e.Kind == event.LLMCalled && e.Provider == provider {
+		during := ago <= since && ago >= until
+		if during && e.Kind == event.LLMCalled && e.Provider == "openai" {
 			if calls++; calls%30 != 0 {
 				e.Error, e.Tokens, e.HasCost, e.HasFirstChunk = "503", event.Tokens{}, false, false
 			}
+		}
+		return []event.Event{e}
+	}
+}
+
+// brokenCustomer returns an edit that spreads the chats over 20 customers, and turns the replies to one
+// of them into fallbacks.
+func brokenCustomer(broken string, since time.Duration) func(time.Duration, event.Event) []event.Event {
+	customers := strings.Fields("acme acme acme acme globex globex globex initech initech umbrella hooli stark wayne wonka " +
+		"tyrell cyberdyne soylent oscorp vandelay aperture massive gringotts dunder 104857 " + broken)
+	customers = append(customers, `27" monitors`)
+	return func(ago time.Duration, e event.Event) []event.Event {
+		e.Segment = customers[xxhash.Sum64String(e.Chat)%uint64(len(customers))]
+		if ago <= since && e.Segment == broken {
+			e.Fallback = e.Kind == event.MessageBot
+			e.Resolved = false
 		}
 		return []event.Event{e}
 	}

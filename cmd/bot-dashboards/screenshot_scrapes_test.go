@@ -120,6 +120,10 @@ func newBotStream(b scenarioBot, start time.Time) *botStream {
 			if b.released > 0 && scenarioEnd.Sub(at) <= b.released {
 				behavior.FallbackShare *= 2
 			}
+			if b.understaffed > 0 && scenarioEnd.Sub(at) <= b.understaffed {
+				behavior.HandoverShare = 0.4
+				behavior.OperatorWait = 300
+			}
 		},
 	}
 	if b.silent > 0 {
