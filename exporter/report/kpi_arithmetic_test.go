@@ -232,6 +232,23 @@ func TestCurrentFiguresAreCorrectPerBot(t *testing.T) {
 	}
 }
 
+func TestSummaryDoesNotDenyASignificantTotal(t *testing.T) {
+	p, err := ParsePeriod("2026-11-10", "2026-11-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
+	require.NoError(t, err)
+	source := fixedSource{
+		"Containment rate":          {"shop": {0.8, 0.84}, "bank": {0.8, 0.84}},
+		"cases of Containment rate": {"shop": {1000, 1000}, "bank": {1000, 1000}},
+	}
+	r, err := Make(t.Context(), source, Options{Period: p, By: []string{"bot"}})
+	require.NoError(t, err)
+	require.Contains(t, r.significantChanges()[0].Note, "No rate or score of any bot changed")
+
+	r.By = nil
+	r.Rows = []Row{{KPI: "Containment rate", Value: 0.84, Previous: 0.8}}
+	require.Equal(t, "better", r.verdict(&r.Rows[0]))
+	require.Contains(t, r.significantChanges()[0].Note, "Only the totals of all bots changed")
+}
+
 func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 	source := fixedSource{ // each slice holds the previous period's value, then the current value
 		"Chats":                        {"shop": {900, 1000}, "bank": {3000, 2000}},

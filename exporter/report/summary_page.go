@@ -141,10 +141,20 @@ func (r *Report) significantChanges() (list []block) {
 		list = append(list, evaluators)
 	}
 	if _, missing := r.comparisonGap(); len(list) == 0 && !missing {
-		list = []block{{Title: "Significant changes",
-			Note: "No rate or score of any bot changed significantly from the previous period."}}
+		list = []block{{Title: "Significant changes", Note: r.noChangeNote()}}
 	}
 	return list
+}
+
+// noChangeNote says that no bot has a significant change. The total of several bots can still have one,
+// because its sample is larger.
+func (r *Report) noChangeNote() string {
+	for i := range r.Rows {
+		if r.verdict(&r.Rows[i]) != "" {
+			return "Only the totals of all bots changed significantly from the previous period. The change of each single bot could be chance."
+		}
+	}
+	return "No rate or score of any bot changed significantly from the previous period."
 }
 
 // mostSignificant returns the rows that the summary has room for, with the most significant change first.
