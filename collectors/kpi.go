@@ -33,8 +33,8 @@ type KPI struct {
 	// values are not known in advance.
 	MissingIsZero bool
 	// Optional marks a ratio of two counters whose numerator counts a signal that some senders
-	// cannot provide. For example, traces do not mark fallbacks. Dashboards show such a KPI as "not
-	// reported" until a bot has sent the signal once, because 0% would look like a perfect result.
+	// cannot provide. For example, traces do not mark fallbacks. Dashboards show no value for such a
+	// KPI until a bot has sent the signal once, because 0% would look like a perfect result.
 	Optional bool
 	// Bounds holds the minimum and maximum to which the KPI's value is clamped. A KPI based on
 	// ratings needs them, because a user who changes a rating from before the queried period could

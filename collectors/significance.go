@@ -6,6 +6,13 @@ import "math"
 // ratio is compared between two periods.
 const MinSampleSize = 30
 
+// Reports and dashboards rank segments by a Bayesian average, which adds RankingPrior cases at the
+// overall rate to each segment. Samples smaller than MinRankedSample follow all others.
+const (
+	RankingPrior    = MinSampleSize
+	MinRankedSample = 5
+)
+
 // Testable reports whether a change in the KPI between two periods can be tested for statistical
 // significance. This is true for ratios and scores whose denominator is a single count, such as the
 // number of chats. It is false for rolling windows of users, because the two samples overlap and
@@ -18,10 +25,10 @@ func (k KPI) Testable() bool {
 	return len(k.Denominator.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
 }
 
-// NoiseFactor returns the constant that sets how large a change must be for [KPI.Significance] to
+// noiseFactor returns the constant that sets how large a change must be for [KPI.Significance] to
 // consider it more than random noise. With sample sizes n1 and n2, the squared change must exceed
-// roughly NoiseFactor * (1/n1 + 1/n2) times the variance term in Significance.
-func (k KPI) NoiseFactor() float64 {
+// roughly noiseFactor * (1/n1 + 1/n2) times the variance term in Significance.
+func (k KPI) noiseFactor() float64 {
 	const threshold = 2.5               // standard deviations by which two periods must differ
 	factor := threshold * threshold / 4 // divide by 4 because the variance term in Significance is 4p(1-p), not p(1-p)
 	// Ratings vary less than ratios, because few ratings are at the ends of the scale. That does not hold
@@ -35,8 +42,7 @@ func (k KPI) NoiseFactor() float64 {
 // Significance tests whether a ratio or score changed between two periods by more than random
 // variation would explain. The arguments are the KPI's current and previous values, followed by the
 // two sample sizes. A result of 1 or more is a significant increase, and -1 or less is a
-// significant decrease. The result is NaN if either sample is smaller than [MinSampleSize]. The
-// dashboards use the same formula.
+// significant decrease. The result is NaN if either sample is smaller than [MinSampleSize].
 func (k KPI) Significance(now, before, cases, casesBefore float64) float64 {
 	if !(min(cases, casesBefore) >= MinSampleSize) {
 		return math.NaN()
@@ -45,7 +51,7 @@ func (k KPI) Significance(now, before, cases, casesBefore float64) float64 {
 	if k.Bounds != nil {
 		least, most = k.Bounds[0], k.Bounds[1]
 	}
-	noise := k.NoiseFactor() * (1/cases + 1/casesBefore)
+	noise := k.noiseFactor() * (1/cases + 1/casesBefore)
 	variance := (now + before - 2*least) * (2*most - now - before)
 	return (now - before) * math.Abs(now-before) / ((variance + noise) * noise)
 }

@@ -25,7 +25,7 @@ func agentsBoard(b *board) {
 	b.filter(agentKind, "Type", collectors.AgentViews)
 	b.filter(collectors.Agent, "Agent or workflow", collectors.AgentViews)
 
-	b.statusRow()
+	b.row(rangeRow)
 	b.line(14,
 		b.table("Most frequently triggered", "Usage and results of each AI agent and workflow.\n\n"+
 			"- **Views**: how many times it was triggered.\n"+
@@ -38,11 +38,10 @@ func agentsBoard(b *board) {
 			kpi("Views", collectors.Views, bar(primary)...).
 			kpi("Thumbs up", collectors.ThumbsUp).
 			kpi("Thumbs down", collectors.ThumbsDown).
-			kpi("Success rate", collectors.GoalsReached).sortBy("Views").noValue(noAgent))
+			shareColumn("Success rate", collectors.GoalsReached.Numerator, collectors.GoalsReached.Denominator).sortBy("Views").noValue(noAgent))
 	b.line(9,
-		b.bars("Views over time", "Number of times that each AI agent or workflow was triggered.\n\n"+
-			"The top seven agents and workflows are shown separately, and the rest are summed as \"others\".").
-			topSeries(b.of(collectors.AgentViews), collectors.Agent).noValue(noAgent),
+		b.bars("Views over time", "Number of times that each AI agent or workflow was triggered.").
+			topSeries(collectors.AgentViews, collectors.Agent).noValue(noAgent),
 		b.bars("Run outcomes over time", "Finished runs of AI agents and workflows, by outcome. \"Switched agent\" means that another "+
 			"AI agent took over.").
 			partsOver(countAll(collectors.AgentOutcomes), runResult, runResults...).noValue(noRun),

@@ -16,6 +16,8 @@ var (
 	}
 )
 
+const noFallback = "Not reported, or no bot messages"
+
 const noClosedChats, noStartedChats, noAnswer, noOutreach = "No recent data on closed chats", "No recent data on chats",
 	"No recent data on bot responses", "No recent data on outreach"
 
@@ -26,14 +28,15 @@ func chatsModule() module {
 			"ends it or after an idle timeout. Opening the bot in another window or page starts a new chat.",
 		headlines: func(b *board) headlines {
 			return headlines{
-				numbers: []*panel{b.volume(collectors.Chats).noValue(noStartedChats), b.kpi(collectors.Containment).noValue(noClosedChats)},
-				trends: []*panel{
-					b.trend(collectors.Containment).noValue(noClosedChats), b.trend(collectors.FallbackRate).noValue(noMessage),
-					b.trend(collectors.Chats).noValue(noStartedChats),
-				},
+				numbers: []*panel{b.kpi(collectors.Chats).noValue(noStartedChats), b.kpi(collectors.Containment).noValue(noClosedChats)},
+				trends:  []*panel{b.countTrend(collectors.Chats).noValue(noStartedChats), b.containmentTrend()},
 			}
 		},
 	}
+}
+
+func (b *board) containmentTrend() *panel {
+	return b.rateTrend(collectors.Containment, "contained chats").withLongSteps().noValue(noClosedChats)
 }
 
 // repeatContactRate shows the share of contained chats (those that the bot handled without a human)
@@ -54,34 +57,32 @@ func (b *board) repeatContactRate() *panel {
 			"to come back.\n\n"+
 			"The panel assumes the default of the exporter's setting chats.recontact_window. With another value, it counts the repeat "+
 			"contacts within that time, but the title and the 3 days stay the same.").
-		instant("", share.Func("clamp_max", 1).And(b.of(collectors.ChatsStarted).Ago(begin).Now().Sum())).
+		instant("", share.Func("clamp_max", 1).AndAny(b.allBots().Of(collectors.ChatsStarted).Ago(begin).Each())).
 		set(unit(unitShare), decimals(1)).noValue("Requires 10 days of data")
 }
 
 func chatsBoard(b *board) {
-	b.statusLine()
-	b.alertCharts(
-		b.alertChart("User messages and replies", "BotSilent"),
-		b.alertChart("Response time vs. threshold", "BotAnswersSlow"),
-		b.alertChart("Fallback rate vs. threshold", "BotFallbackRateHigh"),
-		b.alertChart("Abandonment vs. threshold", "BotChatsAbandoned"),
-	)
-	b.line(6,
-		b.volume(collectors.Chats).noValue(noStartedChats),
+	b.row(rangeRow)
+	b.line(tileHeight,
+		b.kpi(collectors.Chats).noValue(noStartedChats),
 		b.kpi(collectors.Containment).noValue(noClosedChats),
 		b.kpi(collectors.AbandonedChats).noValue(noClosedChats),
-		b.kpi(collectors.FallbackRate).noValue(noMessage),
+		b.kpi(collectors.FallbackRate).noValue(noFallback),
 	)
-	b.line(8,
-		b.trend(collectors.Containment).noValue(noClosedChats),
-		b.trend(collectors.FallbackRate).noValue(noMessage),
-	)
-	b.line(8,
-		b.trend(collectors.AbandonedChats).noValue(noClosedChats),
+	b.statusLine()
+	b.line(chartHeight,
+		b.lines("User messages and replies", "Number of user messages, and of the bot's replies to them. If messages continue while "+
+			"replies stop, the bot is not responding. Greetings and proactive messages are not replies."+lastStepNote).
+			series("user messages", b.perStep(collectors.MessagesOfUsers), color(second)).
+			series("bot replies", b.perStep(count(collectors.TimeToAnswer.Denominator)), color(primary)).
+			watchedBy("BotSilent").noValue(noMessage),
 		b.quantileTrend("Response time", "the time from a user's first unanswered message to the bot's reply", collectors.TimeToAnswer).
 			noValue(noAnswer),
+		b.rateTrend(collectors.FallbackRate, "fallbacks").noValue(noFallback),
+		b.rateTrend(collectors.AbandonedChats, "abandoned chats").withLongSteps().noValue(noClosedChats),
 	)
 	b.line(8,
+		b.containmentTrend(),
 		b.bars("Chats over time", "Number of chats that users started, by channel.").
 			partsOver(collectors.Chats, metric.Channel).withComparison(collectors.Chats).noValue(noStartedChats),
 		b.bars("Chat outcomes over time", "Closed chats by outcome. Each chat gets the first outcome in this list that applies.\n\n"+

@@ -37,7 +37,7 @@ func clicksBoard(b *board) {
 		key("Target", target, filterable(), mapped(nameMapping(targets)), cellWidth(120)).
 		key("Destination", destination, append(freeFormColumn(), minWidth(160))...).
 		sortBy("Clicks").noValue(noClick)
-	b.statusRow()
+	b.row(rangeRow)
 	b.line(7,
 		b.barsFromTable("Clicks by type", "Number of clicks on quick reply buttons and on links in the bot's answers, in the selected "+
 			"time range.", table, element, elements).

@@ -1,15 +1,12 @@
 package dashboards
 
 import (
-	"fmt"
-	"math"
 	"slices"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 // The palette is based on Okabe and Ito's, which is safe for color-blind readers. Its brightness is
@@ -34,11 +31,11 @@ var channelColors = []labelStyle{{"web", "web", primary}, {"whatsapp", "whatsapp
 const (
 	unitCount   = "locale" // unabbreviated, such as 12,345
 	unitShare   = "percentunit"
+	unitPercent = "percent" // for values from 0 to 100
+	unitPoints  = "suffix:pp"
 	unitSeconds = "s"
 	unitMinutes = "suffix:min" // for chart axes
-	unitHours   = "suffix:hours"
 	unitBytes   = "bytes"
-	unitRate    = "short"
 	unitPlain   = "none"
 	unitText    = "string" // keeps a name such as 007 from being formatted as a number
 	unitWhen    = "dateTimeFromNow"
@@ -54,19 +51,18 @@ const (
 	rollingWindowNote = "\n\nCounts each user once in the 1, 7 or 30 days (see \"User window\") before the end of the selected " +
 		"time range. The start of the range has no effect."
 	endOfRangeNote = "\n\nThe values are as of the end of the selected time range."
-	lastBarNote    = "\n\nThe last bar is still filling up if the time range ends now."
+	lastStepNote   = "\n\nThe last step is still filling up if the time range ends now."
 	estimateNote   = "\n\nPercentiles are estimated from histogram buckets."
 )
 
 // Sentences that are appended to a panel's description to explain its comparison and its colors.
 const (
-	comparisonValueNote = "\n\nThe last line shows the earlier period selected under \"Compare with\". It is omitted if the data does " +
-		"not cover all of that period."
+	comparisonValueNote = "\n\nThe gray value is for the earlier period selected under \"Compare with\". It is omitted if the data does " +
+		"not cover all of that period. Rates change by percentage points (pp)."
 	comparisonLineNote = "\n\nThe dashed gray line shows the earlier period selected under \"Compare with\"."
-	significanceNote   = "\n\nThe change is green (better) or orange (worse) only if it is unlikely to be random (over 2.5 standard " +
-		"deviations). Rates change by percentage points (pp)."
-	optionalNote = "\n\n\"Not reported\" means that a bot has never sent this signal, so its rate is unknown. Such bots are excluded " +
-		"from the rate of several bots."
+	alertThresholdNote = "\n\nThe dashed orange line is the alert's fixed threshold. The alert checks each bot and channel separately, " +
+		"over a window that can be longer than one step."
+	optionalNote  = "\n\nA bot that has never sent this signal has no rate, and is excluded from the rate of several bots."
 	thresholdNote = "\n\nA colored value has crossed its threshold. A missing value can mean that the sample is too small."
 )
 
@@ -95,7 +91,7 @@ func decimals(n int) field {
 	return setting("decimals", n, func(c *fieldConfig) { c.Decimals = new(float64(n)) })
 }
 func anyDecimals() field         { return setting("decimals", nil, func(c *fieldConfig) { c.Decimals = nil }) }
-func axisMin(v float64) field    { return setting("min", v, func(c *fieldConfig) { c.Min = &v }) }
+func fromZero() field            { return setting("min", 0.0, func(c *fieldConfig) { c.Min = new(0.0) }) }
 func anyMinimum() field          { return setting("min", nil, func(c *fieldConfig) { c.Min = nil }) }
 func axisMax(v float64) field    { return setting("max", v, func(c *fieldConfig) { c.Max = &v }) }
 func displayName(s string) field { return setting("displayName", s, nil) }
@@ -117,7 +113,7 @@ func withWholeDurations(fields []field) []field {
 
 // freeFormColumn returns the settings for a column that shows a label with arbitrary values, such
 // as topic names.
-func freeFormColumn() []field { return []field{filterable(), unit(unitText), mapped(otherMapping())} }
+func freeFormColumn() []field { return []field{filterable(), mapped(otherMapping())} }
 
 func coloredText() field { return custom("cellOptions", common.NewTableColorTextCellOptions()) }
 
@@ -135,9 +131,6 @@ func noCostMapping() dashboard.ValueMapping { return rangeMapping(0, 0, "–") }
 
 // smallCostMapping keeps a cost from being rounded to 0.
 func smallCostMapping() dashboard.ValueMapping { return rangeMapping(0, 0.005, "< 0.01") }
-
-// negativeShareMapping shows a negative estimate of a share as 0. Tables still sort by the estimate.
-func negativeShareMapping() dashboard.ValueMapping { return rangeMapping(-math.MaxInt32, 0, "0.0%") }
 
 // rangeMapping shows text in place of the values in an inclusive range. Grafana uses the first mapping that matches.
 func rangeMapping(from, to float64, text string) dashboard.ValueMapping {
@@ -164,11 +157,13 @@ func colorMode(mode dashboard.FieldColorModeId) field {
 	return colorSetting(dashboard.FieldColor{Mode: mode})
 }
 
-// dashed draws a series as a thin, unfilled, dashed line. Charts use it for the earlier period that
-// they compare with.
-func dashed() []field {
+// dashed draws the earlier period that a chart compares with.
+func dashed() []field { return dashedIn(neutral) }
+
+// dashedIn draws a series as a thin, unfilled, dashed line.
+func dashedIn(c string) []field {
 	return []field{
-		color(neutral),
+		color(c),
 		custom("drawStyle", common.GraphDrawStyleLine),
 		custom("lineWidth", 1),
 		custom("lineStyle", common.LineStyle{Fill: new(common.LineStyleFillDash), Dash: []float64{6, 6}}),
@@ -182,7 +177,7 @@ func dashed() []field {
 func bar(c string) []field {
 	gauge := common.NewTableBarGaugeCellOptions()
 	gauge.Mode, gauge.ValueDisplayMode = new(common.BarGaugeDisplayModeBasic), new(common.BarGaugeValueModeText)
-	return []field{custom("cellOptions", gauge), axisMin(0), setting("fieldMinMax", true, nil), color(c), minWidth(90)}
+	return []field{custom("cellOptions", gauge), fromZero(), setting("fieldMinMax", true, nil), color(c), minWidth(90)}
 }
 
 // valueMapping displays texts in place of values. The arguments alternate between value and text.
@@ -204,10 +199,6 @@ func ifNull(text, color string) dashboard.ValueMapping {
 		},
 	}}
 }
-
-// notReportedMapping displays the result of [promql.Scope.Unreported].
-var notReportedMapping = dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText,
-	Options: map[string]dashboard.ValueMappingResult{fmt.Sprint(promql.NotReported): {Text: new("not reported"), Color: new(neutral)}}}}
 
 // allOthers is the display name of __other__, which the exporter uses for label values beyond its
 // cardinality limit.

@@ -20,10 +20,9 @@ func customModule() module {
 func customBoard(b *board) {
 	b.filter(collectors.CustomKey, "Event", collectors.CustomEvents)
 	const none = "No recent data on custom events"
-	b.statusRow()
-	b.line(8, b.bars("Custom events over time", "Number of custom events, by name.\n\n"+
-		"The top seven events are shown separately, and the rest are summed as \"others\".").
-		topSeries(b.of(collectors.CustomEvents), collectors.CustomKey).noValue(none))
+	b.row(rangeRow)
+	b.line(8, b.bars("Custom events over time", "Number of custom events, by name.").
+		topSeries(collectors.CustomEvents, collectors.CustomKey).noValue(none))
 	b.line(14, b.table("Events by name", "Number of times that each custom event occurred in the selected time range.").
 		key("Event", collectors.CustomKey, append(freeFormColumn(), minWidth(140))...).kpi("Events", collectors.AllCustomEvents, bar(primary)...).
 		sortBy("Events").noValue(none))

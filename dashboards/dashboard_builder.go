@@ -90,16 +90,6 @@ func (b *board) collapsedRow(title string) {
 	b.collapsed.Collapsed = true
 }
 
-// grid lays out panels over as many lines as needed, with about the same number of panels in each.
-// All lines have the given height, and perLine is the maximum number of panels in a line.
-func (b *board) grid(height uint32, perLine int, panels ...*panel) {
-	for rows := (len(panels) + perLine - 1) / perLine; rows > 0; rows-- {
-		n := (len(panels) + rows - 1) / rows
-		b.line(height, panels[:n]...)
-		panels = panels[n:]
-	}
-}
-
 // line places panels side by side. Panels without an explicit width share the remaining space.
 func (b *board) line(height uint32, panels ...*panel) {
 	remaining, flexible := uint32(24), uint32(0)

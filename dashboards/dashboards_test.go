@@ -142,7 +142,7 @@ func TestChartStepsCoverEnoughScrapes(t *testing.T) {
 // This test checks the texts and number formats of every panel:
 //   - The description is a full sentence, and there is a specific text for missing data.
 //   - Shares and counts outside charts have a fixed number of decimals. Durations need not, because they would read "919.7 ms".
-//   - A chart has a single unit. Unless it shows counts, it has automatic decimals, so that its axis does not read "15.000 ms".
+//   - Each axis of a chart has a single unit. Unless it shows counts, it has automatic decimals, so that its axis does not read "15.000 ms".
 func TestEveryPanelHasDescriptionAndValueFormat(t *testing.T) {
 	sentence := regexp.MustCompile(`(?s)^\p{Lu}.*\.$`)
 	for _, d := range allDashboards(t) {
@@ -160,8 +160,9 @@ func TestEveryPanelHasDescriptionAndValueFormat(t *testing.T) {
 			}
 			for _, o := range p.FieldConfig.Overrides {
 				require.NotEmpty(t, o.Properties, "%s: Grafana fails on null", *p.Title)
+				rightAxis := slices.ContainsFunc(o.Properties, func(f dashboard.DynamicConfigValue) bool { return f.Id == "custom.axisPlacement" })
 				for _, f := range o.Properties {
-					if p.Type == "timeseries" {
+					if p.Type == "timeseries" && !rightAxis {
 						require.NotEqual(t, "unit", f.Id, "%s: two units on one axis", *p.Title)
 					}
 					if f.Id == "custom.hidden" {
@@ -173,24 +174,33 @@ func TestEveryPanelHasDescriptionAndValueFormat(t *testing.T) {
 	}
 }
 
-// The top of each dashboard shows the firing alerts and whether the data is current. Opening a
-// dashboard runs a limited number of queries.
-func TestDashboardsStartWithAlertsAndDataAge(t *testing.T) {
+// Opening a dashboard runs a limited number of queries.
+func TestDashboardsOpenWithFewQueries(t *testing.T) {
 	for _, d := range allDashboards(t) {
 		queries := 0
-		var first []string
 		for _, p := range d.Classic.Panels {
-			if p.Panel == nil {
-				continue
-			}
-			queries += len((&Panel{Panel: *p.Panel}).Queries())
-			if p.Panel.GridPos.Y+p.Panel.GridPos.H <= firstScreenLines {
-				first = append(first, *p.Panel.Title)
+			if p.Panel != nil {
+				queries += len((&Panel{Panel: *p.Panel}).Queries())
 			}
 		}
-		assert.LessOrEqual(t, queries, 60, d.UID)
-		assert.Subset(t, first, []string{"Firing alerts", "Data freshness"}, d.UID)
+		assert.LessOrEqual(t, queries, 45, d.UID)
 	}
+}
+
+// Users cannot adapt a panel whose values pass through a long chain of transformations.
+func TestPanelsHaveFewTransformations(t *testing.T) {
+	limits := map[string]int{"table": 4, "stat": 2, "bargauge": 2} // charts need none
+	panels, plain := 0, 0
+	for _, d := range allDashboards(t) {
+		for _, p := range d.Panels {
+			assert.LessOrEqual(t, len(p.Transformations), limits[p.Type], "%s: %s", d.UID, *p.Title)
+			panels++
+			if len(p.Transformations) == 0 {
+				plain++
+			}
+		}
+	}
+	assert.Greater(t, 2*plain, panels, "most panels must have no transformation")
 }
 
 // Each palette color has enough WCAG contrast in both Grafana themes, and the generated files use
@@ -259,13 +269,13 @@ func TestLinksAndVariablesResolve(t *testing.T) {
 		require.NoError(t, err)
 		for _, m := range regexp.MustCompile(`"url": "/d/(.+?)\?(.*)"`).FindAllSubmatch(b, -1) {
 			require.Contains(t, uids, string(m[1]))
-			require.Regexp(t, `^(\$\{__url_time_range\}|from=now-(3h|\$\{__data\.fields\.range\})&to=now|from=\$\{__data\.fields\.from\}&to=\$\{__data\.fields\.to\})(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{__data\.fields\.[A-Z][a-z]+:percentencode\})+$`, string(m[2]))
+			require.Regexp(t, `^(\$\{__url_time_range\}|from=now-(3h|\$\{__data\.fields\.Range\})&to=now|from=\$\{__data\.fields\.from\}&to=\$\{__data\.fields\.to\})(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{(__data\.fields\.[A-Z][a-z]+|__value\.raw):percentencode\})+$`, string(m[2]))
 		}
 		var got []string
 		for _, v := range d.Classic.Templating.List {
 			got = append(got, v.Name)
 			if v.Name == "channel" {
-				require.Contains(t, *v.Query.String, `bot=~"$bot"`, "the channel options must depend on the selected bots")
+				require.Contains(t, *v.Query.String, "${bot:regex}", "the channel options must depend on the selected bots")
 			}
 			if v.AllValue != nil { // "All" must also match series with an empty label
 				require.True(t, regexp.MustCompile("^(?:"+*v.AllValue+")$").MatchString(""), "%s: %s", d.UID, v.Name)

@@ -24,7 +24,7 @@ func engagementBoard(b *board) {
 	one := promql.Number(1)
 	newOrBack := share("", collectors.All(collectors.UsersCohort).Is("cohort", "new", "returning"), collectors.TotalUsers.Numerator)
 
-	b.statusRow()
+	b.row(rangeRow)
 	b.line(7,
 		b.kpi(collectors.ReturningRate).noValue(noUser).withWidth(6),
 		b.multiStat("User counts"+userWindowSuffix,
@@ -42,7 +42,7 @@ func engagementBoard(b *board) {
 			set(units[collectors.UnitRatio]...).set(axisMax(1)).noValue(noUser),
 	)
 	b.line(12,
-		b.trend(collectors.ReturnVisits).noValue("No recent data on return visits"),
+		b.countTrend(collectors.ReturnVisits).noValue("No recent data on return visits"),
 		b.botChannelTable("Bots and channels"+userWindowSuffix,
 			"Unique, new and returning users for each bot and channel. The returning rate is the percentage of users who came back for "+
 				"another visit."+rollingWindowNote).withWidth(16).

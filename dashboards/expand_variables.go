@@ -75,14 +75,14 @@ func (v View) Fill(expr string) string {
 	compare := cmp.Or(v.Compare, 7*day)
 	ends := []string{
 		"@ " + promql.Start + " offset " + string(compareOffset), "offset " + seconds(v.Range+compare),
-		"@ " + promql.Start, "offset " + seconds(v.Range), "@ " + promql.End, "@ end()", promql.End, "Inf",
+		"@ " + promql.Start, "offset " + seconds(v.Range), "@ " + promql.End, "@ end()",
 	}
 	if !v.End.IsZero() {
 		ends = []string{promql.Start, fmt.Sprint(v.End.Add(-v.Range).Unix()), promql.End, fmt.Sprint(v.End.Unix())}
 	}
 	expr = strings.NewReplacer(append(ends,
 		string(userWindow), collectors.Window.Values[1], string(compareOffset), seconds(compare), string(promql.Range), seconds(v.Range),
-		promql.IntervalMillis, fmt.Sprint(v.Step.Milliseconds()), string(promql.Interval), seconds(v.Step),
+		string(promql.Interval), seconds(v.Step),
 	)...).Replace(expr)
 	return labelVariable.ReplaceAllString(expr, ".*")
 }

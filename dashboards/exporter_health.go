@@ -44,7 +44,7 @@ func healthModule() module {
 func (b *board) processScope() promql.Scope {
 	b.variable(promql.Instance, "Instance", self.BuildInfo, promql.Job)
 	s := b.scope
-	s.Target = append(slices.Clone(s.Target), `instance=~"$instance"`)
+	s.Target = append(slices.Clone(s.Target), promql.Selected(promql.Instance))
 	s.BotChannel, s.Replicas = nil, nil
 	return s
 }
@@ -69,9 +69,6 @@ func (b *board) exportersOnly(d *metric.Def, e promql.Expr, read func(promql.Sel
 func (b *board) gauge(title, description string, d *metric.Def, valueUnit string, l ...limit) *panel {
 	highest := func(s promql.Selector) promql.Expr { return s.EachOver("max_over_time", promql.Interval) }
 	e := b.exportersOnly(d, highest(b.of(d)), highest).Max(promql.Instance)
-	if valueUnit == unitMinutes {
-		e = inMinutes(e)
-	}
 	p := b.sampleChart(title, description).series(instanceLegend, e).set(unit(valueUnit)).noValue(noSamples)
 	for _, l := range l {
 		p.limitLine(l)
@@ -104,18 +101,12 @@ func (b *board) healthState() {
 	down := promql.Number(0)
 
 	b.row("Current status")
-	first := []*panel{b.alertList("Firing alerts").withWidth(24)}
-	if late := b.alertChart("Event delay vs. threshold", "BotEventsLate"); late != nil {
-		first = []*panel{first[0].withWidth(16), late}
-	}
-	b.line(5, first...)
-	b.grid(4, 4,
+	b.line(tileHeight,
 		b.stat("Ready", "Shows \"yes\" if the exporter process has caught up with the NATS stream and serves complete metrics. Shows "+
 			"\"no\" if the process is not ready or Prometheus cannot scrape it.").
 			instant(instanceLegend, b.of(self.Ready).Each().Or(down.Mul(b.up(""))).Max(promql.Instance).
 				Or(b.backfilled().UnlessAny(b.of(self.Ready).EachOver("last_over_time", promql.For(day))))).
 			set(append(yesIsGood[:2:2], mapped(valueMapping("0", "no", "1", "yes"), backfilledMapping))...).noValue(noTarget).noValueIsBad(),
-		b.dataAge(),
 		b.stat("Lag", "Number of messages in the NATS stream that each exporter process has not yet read. The number is colored if it "+
 			"reaches the alert threshold. While a process is catching up, the panel also estimates the remaining time from its speed so "+
 			"far.").
@@ -141,14 +132,28 @@ func (b *board) healthState() {
 			instant("lost after counting", b.total(countAll(self.BrokerLost))).
 			set(anyIsBad...).noValue(noExporterAnswers),
 	)
+	b.statusLine()
 	ready := b.of(self.Ready).EachOver("min_over_time", promql.Interval).Mul(b.of(self.Up).EachOver("min_over_time", promql.Interval))
-	b.line(6,
+	b.line(chartHeight,
 		b.stateTimeline("Readiness over time", "Shows when each exporter process was ready. A time step is marked \"no\" if the process "+
 			"was not ready, or could not be scraped, at any point during that step.").
 			series(instanceLegend, ready.Or(down.Mul(b.up(promql.Interval))).Max(promql.Instance)).noValue(noSamples),
 		b.gauge("Lag over time", "Number of messages in the NATS stream that each exporter process has not yet read. The chart shows the "+
 			"highest value in each time step. The dashed horizontal line is the alert threshold.", self.Lag, unitCount,
-			b.lagLimit()))
+			b.lagLimit()),
+		b.eventDelayChart())
+}
+
+// eventDelayChart charts the percentile of the event delay that its alert watches. Like that alert, it
+// shows the worst bot and channel, which a percentile of all events would hide.
+func (b *board) eventDelayChart() *panel {
+	alert := b.alertLimits[collectors.DelayOfEvents.Name]
+	name := percentileName(alert.Quantile)
+	p := b.lines("Event delay", "The "+name+" of the time between an event's timestamp and the moment when NATS stored it, for the worst "+
+		"bot and channel. A high value means that a sender queues events or has an incorrect clock."+estimateNote)
+	scale := p.durationAxis(alert.At)
+	worst := quantile(alert.Quantile, b.of(collectors.EventDelay), promql.Interval, botChannel...).Max()
+	return p.series(name, scale.apply(worst), color(primary)).limitLine(upperLimit(alert.At/float64(scale), alert.Alerts...)).noValue(noEvent)
 }
 
 // healthProcesses adds the per-process details: NATS connection, checkpoints, configuration reloads
@@ -212,9 +217,6 @@ func (b *board) healthEvents() {
 			series("stored", b.received(self.ReceivedEvents, promql.Interval), color(primary)).
 			series("rejected: {{reason}}", b.received(self.ReceiverRejected, promql.Interval, self.ReceiverRejected.Labels...).Where(">", 0)).
 			noValue("No receiver is being scraped"),
-		b.lines("Event delay", "The 90th percentile of the time between an event's timestamp and the moment when NATS stored it. A high "+
-			"value means that a sender queues events or has an incorrect clock."+estimateNote).
-			series("p90", quantile(0.9, b.of(collectors.EventDelay), promql.Interval), color(primary)).set(unit(unitSeconds)).noValue(noEvent),
 	)
 	b.line(7,
 		b.table("Rejected messages", "Number of stream messages that the exporter rejected, by event type and reason. If a message has "+
@@ -255,7 +257,7 @@ func (b *board) healthSpans() {
 		b.sampleChart("Active span readers", "Number of receivers that derive chats from spans. It is normally 1 for each span stream. "+
 			"It is 0 if no chats are counted from traces. If the receivers cannot elect one reader, they all read. That needs more CPU "+
 			"and memory, but the KPIs stay correct."+allReceivers).
-			series("{{job}}", b.ofReceivers(self.SpanReaderActive).Each().Sum(promql.Job)).set(unit(unitCount)).noValue(notUsed),
+			series("{{job}}", lastInStep(b.ofReceivers(self.SpanReaderActive).Each().Sum(promql.Job))).set(unit(unitCount)).noValue(notUsed),
 		b.bars("Evicted traces", "Number of traces that were affected by a receiver's memory limits. Evicting traces without turns is "+
 			"usually harmless. A \"finished\" trace can no longer get a user rating. A \"recent\" trace can no longer get late spans. "+
 			"An \"open\" trace was counted before its parent span arrived."+allReceivers).
@@ -290,7 +292,7 @@ func (b *board) healthStream() {
 	b.line(6, b.sampleChart("NATS clock offset", "Time on the NATS server minus the time on each exporter's host. The offset should be "+
 		"close to 0, because the exporter uses the NATS server's clock to decide when chats close and days end. The dashed horizontal "+
 		"lines are the alert thresholds.").
-		series(instanceLegend, b.perProcess(self.BrokerClock)).limitLine(clock).
+		series(instanceLegend, b.of(self.BrokerClock).EachOver("last_over_time", promql.Interval).Max(promql.Instance)).limitLine(clock).
 		set(thresholds("transparent", thresholdStep{-clock.Critical, negative}, thresholdStep{clock.Critical, negative})[1]).
 		set(unit(unitSeconds), anyMinimum()).chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(-1.1 * clock.Critical) }).
 		noValue(noSamples))

@@ -138,9 +138,6 @@ func variableV2(v *dashboard.VariableModel) (v2.VariableKind, error) {
 	k.Spec.Name, k.Spec.Label, k.Spec.Definition, k.Spec.AllValue, k.Spec.Hide = v.Name, v.Label, v.Definition, v.AllValue, hide
 	k.Spec.Multi, k.Spec.IncludeAll = v.Multi != nil, v.IncludeAll != nil
 	k.Spec.Query = queryV2(object{"query": v.Query, "refId": v.Name})
-	if v.Regex != nil {
-		k.Spec.Regex = *v.Regex
-	}
 	k.Spec.Refresh, k.Spec.Sort = v2.VariableRefreshOnTimeRangeChanged, v2.VariableSortAlphabeticalCaseInsensitiveAsc
 	return v2.VariableKind{QueryVariableKind: k}, convertJSON(v.Current, &k.Spec.Current)
 }

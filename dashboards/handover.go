@@ -1,9 +1,12 @@
 package dashboards
 
 import (
+	"time"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
 var (
@@ -24,9 +27,25 @@ func handoverModule() module {
 		description: "Shows how often users ask for a human agent and how long they wait. A user can ask for a takeover (a human agent " +
 			"joins the chat) or for a ticket.",
 		headlines: func(b *board) headlines {
-			return headlines{numbers: []*panel{b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats)}}
+			return headlines{numbers: []*panel{b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats)}, trends: []*panel{b.handoverTrend()}}
 		},
 	}
+}
+
+func (b *board) handoverTrend() *panel {
+	return b.rateTrend(collectors.ChatsHandoverRate, "handovers").withLongSteps().noValue(noStartedChats)
+}
+
+// longestWaitChart charts the wait of the user who has been waiting longest.
+func (b *board) longestWaitChart() *panel {
+	const alert = "BotHandoverWaitingNow"
+	threshold := time.Duration(rules.Settings[rules.Age](b.cfg.Rules.Alerts, alert).Above).Seconds()
+	p := b.lines("Longest open wait", "Longest time that a user had been waiting without a human agent accepting the request. Users "+
+		"who asked more than an hour earlier are not counted."+alertThresholdNote)
+	scale := p.durationAxis(threshold)
+	longest := b.of(collectors.HandoverOldestRecentWait).EachOver("max_over_time", promql.Interval).Max()
+	return p.series("longest wait", scale.apply(longest), color(primary)).limitLine(upperLimit(threshold/float64(scale), alert)).
+		noValue(noTakeover)
 }
 
 func handoverBoard(b *board) {
@@ -36,26 +55,16 @@ func handoverBoard(b *board) {
 	inChat := func(by ...metric.Label) promql.Expr {
 		return b.of(collectors.HandoverRequests).Is(via, "takeover").Now().Sum(by...).Where(">", 0)
 	}
+	missed := countAll(collectors.HandoverUnanswered)
 	q := b.alertLimits[collectors.WaitForOperator.Name].Quantile
 
-	b.statusLine(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
-		"longest current wait. Users who asked more than an hour ago are not counted, because they have probably "+
-		"left."+endOfRangeNote).
-		instant("users", waiting.Now().Sum().And(inChat())).
-		instant("longest wait", b.of(collectors.HandoverOldestRecentWait).Now().Max().And(inChat()), units[collectors.UnitSeconds]...).
-		noValue(noTakeover))
-	b.alertCharts(
-		b.alertChart("Handover rate vs. threshold", "BotHandoverRateHigh"),
-		b.alertChart("Handover rate vs. last week", "BotHandoverRateAboveLastWeek"),
-		b.alertChart("Handovers vs. expected minimum", "BotHandoverFell"),
-		b.alertChart("Wait time vs. threshold", "BotHandoverWaitLong"),
-		b.alertChart("Current wait vs. threshold", "BotHandoverWaitingNow"),
-		b.alertChart("Missed handovers vs. threshold", "BotHandoverUnanswered"),
-	)
-	b.line(6,
+	b.row(rangeRow)
+	b.line(tileHeight,
 		b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats),
 		b.kpi(collectors.UsersHandoverRate).noValue(noStartedChats),
-		b.kpi(collectors.UnansweredRequests).noValue(noTakeover),
+		b.stat(collectors.UnansweredRequests.Name, collectors.UnansweredRequests.Description).
+			instant(thisPeriod, b.total(collectors.UnansweredRequests), units[collectors.UnitRatio]...).
+			instant("missed handovers", b.total(missed)).noValue(noTakeover),
 		b.multiStat("Human agent responsiveness", "How quickly human agents respond, on average.\n\n"+
 			"- **Handover wait time**: from a request for a human agent until an agent accepts it or sends a message.\n"+
 			"- **Time to first message**: from the first request in a chat until the human agent's first message.",
@@ -63,21 +72,30 @@ func handoverBoard(b *board) {
 			instant("time to first message", b.total(mean(collectors.HandoverFirstResponse)), units[collectors.UnitSeconds]...).
 			noValue(noAccepted),
 	)
-	b.line(8,
-		b.trend(collectors.ChatsHandoverRate).noValue(noStartedChats),
-		b.trend(collectors.UnansweredRequests).noValue(noTakeover),
+	b.statusLine(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
+		"longest current wait. Users who asked more than an hour ago are not counted, because they have probably "+
+		"left."+endOfRangeNote).
+		instant("users", waiting.Now().Sum().And(inChat())).
+		instant("longest wait", b.of(collectors.HandoverOldestRecentWait).Now().Max().And(inChat()), units[collectors.UnitSeconds]...).
+		noValue(noTakeover).withWidth(5))
+	b.line(chartHeight,
+		b.handoverTrend().watchedBy("BotHandoverFell"),
+		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
+		b.longestWaitChart(),
+		b.bars("Missed handovers over time", "Number of waits for a human agent that ended. A handover is missed if the chat closed before "+
+			"a human agent joined.").
+			series("missed", b.perStep(missed), color(negative)).
+			series("accepted", b.perStep(countAll(collectors.HandoverWait)), color(neutral)).
+			watchedBy("BotHandoverUnanswered").noValue(noTakeover),
 	)
 	b.line(8,
 		b.bars("Handover requests over time", "Number of requests for a human agent, by cause.\n\n"+
 			"- **Direct**: the user asked explicitly.\n"+
 			"- **After fallback**: the bot had just failed to understand the user.\n"+
 			"- **After operator button**: the user clicked the button that requests a human "+
-			"agent.").partsOver(requests, cause, causes...).noValue(noRequest),
-		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
-	)
-	b.line(7,
+			"agent.").partsOver(requests, cause, causes...).noValue(noRequest).withWidth(8),
 		b.multiStat("Chats with and without requests", "Number of chats with and without a request for a human agent.",
-			collectors.ChatsWithRequests, collectors.ChatsWithoutRequests).noValue(noStartedChats),
+			collectors.ChatsWithRequests, collectors.ChatsWithoutRequests).noValue(noStartedChats).withWidth(6),
 		b.breakdown("Requests by cause", "Number of requests for a human agent, by cause.\n\n"+
 			"- **Direct**: the user asked explicitly.\n"+
 			"- **After fallback**: the bot had just failed to understand the user.\n"+
@@ -90,10 +108,10 @@ func handoverBoard(b *board) {
 	)
 	b.line(9, b.botChannelTable("Bots and channels", "Requests for a human agent, for each bot and channel.\n\n"+
 		"- **Chat handover rate**: percentage of chats with such a request.\n"+
-		"- **Missed handover rate**: percentage of waits in which the chat closed before a human agent joined.").
+		"- **Missed handovers**: number of waits in which the chat closed before a human agent joined.").
 		kpi("Chats with requests", collectors.ChatsWithRequests, bar(primary)...).
 		kpi("Chat handover rate", collectors.ChatsHandoverRate).
-		kpi("Missed handover rate", collectors.UnansweredRequests).
+		kpi("Missed handovers", missed).
 		column("Waiting now", waiting.Now().Sum(botChannel...).And(inChat(botChannel...))).
 		quantileColumn("Wait time, "+percentileName(q), q, collectors.WaitForOperator).
 		sortBy("Chats with requests").noValue(noStartedChats))

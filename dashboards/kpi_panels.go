@@ -8,7 +8,6 @@ import (
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
-	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -41,18 +40,11 @@ func (b *board) total(k collectors.KPI, by ...metric.Label) promql.Expr {
 	return b.scope.KPI(k, promql.Range, "", by...)
 }
 
-// perStep evaluates a KPI over each step of a chart.
-func (b *board) perStep(k collectors.KPI, by ...metric.Label) promql.Expr {
-	return b.chartScope().KPI(k, promql.Interval, "", by...)
-}
+const week promql.Window = "7d"
 
-// chartScope returns the scope for charts, which hides ratios of fewer than five events. Otherwise
-// a single failed call at night would show as a peak of 100%.
-func (b *board) chartScope() promql.Scope {
-	s := b.scope
-	s.MinCount = 5
-	return s
-}
+// sampledRange is the selected time range as a subquery that reads one sample per step. It is
+// cheaper than promql.Range but less exact.
+const sampledRange = promql.Range + ":" + promql.Interval
 
 // windowSuffix returns the title suffix for a KPI that is counted in a rolling window, and "" for
 // other KPIs.
@@ -63,15 +55,6 @@ func windowSuffix(k collectors.KPI) string {
 	return ""
 }
 
-// multiStat shows several KPIs in one panel.
-func (b *board) multiStat(title, description string, list ...collectors.KPI) *panel {
-	p := b.stat(title, description)
-	for i := range list {
-		p.instant(lowerFirst(list[i].Name), b.total(list[i]), units[list[i].Unit]...)
-	}
-	return p
-}
-
 // lowerFirst converts the first letter of a name to lower case, unless the name starts with an
 // acronym.
 func lowerFirst(name string) string {
@@ -79,45 +62,6 @@ func lowerFirst(name string) string {
 		return strings.ToLower(name[:1]) + name[1:]
 	}
 	return name
-}
-
-// trend charts a KPI, its values in the comparison period, and its threshold.
-func (b *board) trend(k collectors.KPI) *panel {
-	title, description := k.Name+" over time"+windowSuffix(k), k.Description
-	p := b.bars
-	if k.Unit != collectors.UnitCount || k.Windowed() {
-		p = b.lines
-	}
-	if k.Windowed() {
-		description += rollingWindowNote
-	}
-	built := p(title, description).series(lowerFirst(k.Name), b.perStep(k), color(primary)).withComparison(k).set(units[k.Unit]...)
-	if k.Denominator.Series != nil {
-		built.emptyReason = fmt.Sprintf("Too few %s to chart (under %v per step)", sampleNoun(k), b.chartScope().MinCount)
-	}
-	if k.Optional {
-		built.emptyReason = "Not reported, or " + lowerFirst(built.emptyReason)
-		*built.Description += optionalNote
-	}
-	for _, l := range b.limits(k) {
-		if b.alertLimits[k.Name].Quantile > 0 { // the threshold applies to a percentile, but the chart shows the average
-			continue
-		}
-		built.limitLine(l)
-		if k.Unit == collectors.UnitRatio && k.LowIsBad {
-			// Such a rate is normally high, so an axis from 0 would flatten its changes.
-			built.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(0.9 * l.Critical) })
-		}
-		threshold := "critical"
-		if len(l.alerts) > 0 {
-			threshold = "alert"
-		}
-		*built.Description += "\n\nThe dashed orange line is the " + threshold + " threshold."
-	}
-	if k.Bounds != nil && k.Unit != collectors.UnitRatio {
-		built.set(axisMin(k.Bounds[0]), axisMax(k.Bounds[1]))
-	}
-	return built
 }
 
 // quantile estimates a quantile of a histogram over a window. For charts, it drops the NaN results
@@ -138,63 +82,6 @@ func percentileName(q float64) string {
 	return fmt.Sprintf("p%g", 100*q)
 }
 
-// limit holds the thresholds at which a value changes color. If the value has an alert, they equal
-// the alert's threshold.
-type limit struct {
-	Limit
-	lowIsBad bool
-	alerts   []string
-	minCount float64 // smallest sample size for which a ratio is meaningful
-}
-
-// upperLimit returns a limit that a value should stay below. It has no separate warning level, so
-// the color changes only at the alert's threshold.
-func upperLimit(critical float64, alerts ...string) limit {
-	return limit{Limit: Limit{critical, critical}, alerts: alerts}
-}
-
-// limits returns a slice with the KPI's limit, or nil if it has none.
-func (b *board) limits(k collectors.KPI) []limit {
-	l := b.limitOf(k)
-	// Treat a threshold of NaN or infinity as no limit, because JSON cannot encode it.
-	if sum := l.Warning + l.Critical; l.Critical == 0 || math.IsNaN(sum) || math.IsInf(sum, 0) {
-		return nil
-	}
-	return []limit{l}
-}
-
-// limitOf returns the limit of a KPI. Its critical value is 0 if the KPI has no limit.
-func (b *board) limitOf(k collectors.KPI) limit {
-	alert := b.alertLimits[k.Name]
-	l := limit{Limit{alert.At, alert.At}, k.LowIsBad, alert.Alerts, max(alert.MinCount, minSampleSize)}
-	switch k.Name {
-	case collectors.PositiveShare.Name: // the alert's threshold applies to the negative share, so invert it
-		negative := b.alertLimits[collectors.NegativeShare.Name]
-		l.Limit, l.alerts, l.minCount = Limit{1 - negative.At, 1 - negative.At}, negative.Alerts, negative.MinCount
-	case collectors.Containment.Name:
-		l.Limit = b.cfg.Thresholds.Containment
-	case collectors.ResponseRate.Name:
-		l.Limit = b.cfg.Thresholds.CSATResponseRate
-	}
-	return l
-}
-
-// fields returns the settings that color a value by its thresholds. Healthy values are not colored
-// green, because they would stay green when the exporter is down.
-func (l limit) fields() []field {
-	switch {
-	case l.lowIsBad && l.Warning == l.Critical:
-		return thresholds(negative, thresholdStep{l.Critical, plain})
-	case l.lowIsBad:
-		return thresholds(negative, thresholdStep{l.Critical, warning}, thresholdStep{l.Warning, plain})
-	}
-	return thresholds(plain, thresholdStep{l.Critical, negative})
-}
-
-// inMinutes converts seconds to minutes. Grafana puts axis ticks at round numbers of seconds, which
-// gives labels such as 16.7 minutes.
-func inMinutes(e promql.Expr) promql.Expr { return e.Div(promql.Number(60)) }
-
 // units maps each KPI unit to its display settings.
 var units = map[collectors.Unit][]field{
 	collectors.UnitCount:   {unit(unitCount), decimals(0)},
@@ -208,24 +95,9 @@ var units = map[collectors.Unit][]field{
 // labelStyle holds the display name and color of a label value.
 type labelStyle struct{ value, name, color string }
 
-// parts adds an instant query that shows a KPI separately for each value of a label. The values
-// are in the order of their styles. Without styles, the largest value comes first.
+// parts shows a KPI separately for each value of a label, with the largest value first.
 func (p *panel) parts(k collectors.KPI, l metric.Label, styles ...labelStyle) *panel {
-	legend, e := "{{"+l.Name+"}}", p.board.total(k, l)
-	if len(styles) == 0 {
-		return p.instant(legend, e.Func("sort_desc"))
-	}
-	order := map[string]int{"Time": 0}
-	for i, s := range styles {
-		order[s.value] = i + 1
-	}
-	return p.instant(legend, e).styled(styles).transform("joinByField", object{"byField": "Time", "mode": "outer"}).
-		transform("organize", object{"excludeByName": object{}, "indexByName": order, "renameByName": object{}})
-}
-
-// partsOver adds a range query that charts a KPI with one series for each value of a label.
-func (p *panel) partsOver(k collectors.KPI, l metric.Label, styles ...labelStyle) *panel {
-	return p.series("{{"+l.Name+"}}", p.board.perStep(k, l)).styled(styles)
+	return p.instant(legendOf(l), p.board.total(k, l).Func("sort_desc")).styled(styles)
 }
 
 // nameMapping returns a mapping from label values to their display names.
@@ -243,32 +115,6 @@ func (p *panel) styled(styles []labelStyle) *panel {
 		p.override("byName", v.value, displayName(v.name), color(v.color))
 	}
 	return p
-}
-
-// topSeries charts the seven series with the largest totals in the selected time range, and one
-// more series with the sum of all others. The same seven are shown at every step, so their colors
-// stay fixed. When grouping by a single label, a hidden dashboard variable selects the seven, which
-// makes the queries cheaper.
-func (p *panel) topSeries(s promql.Selector, by ...metric.Label) *panel {
-	if len(by) != 1 {
-		return p.topSeriesInQuery(s, by...)
-	}
-	p.board.addTopSevenVariable(s, by[0])
-	return p.series(legendOf(by), s.Like(by[0], string(topSevenVariable)).In(promql.Interval, by...)).
-		series("others", s.NotLike(by[0], string(topSevenVariable)).In(promql.Interval), color(neutral))
-}
-
-// topSeriesInQuery is like topSeries, but its queries always select the seven series themselves. No
-// label value becomes part of a query, so the values may contain any character.
-func (p *panel) topSeriesInQuery(s promql.Selector, by ...metric.Label) *panel {
-	each, top := s.In(promql.Interval, by...), s.AtEnd().In(promql.Range, by...).Top(7)
-	return p.series(legendOf(by), each.And(top)).series("others", each.Unless(top).Sum(), color(neutral))
-}
-
-// withComparison adds a dashed line with the KPI's values in the comparison period.
-func (p *panel) withComparison(k collectors.KPI) *panel {
-	*p.Description += comparisonLineNote
-	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), dashed()...)
 }
 
 // distribution shows the share of a histogram's observations in each bucket. The callback returns a

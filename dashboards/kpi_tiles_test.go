@@ -2,7 +2,6 @@ package dashboards
 
 import (
 	"fmt"
-	"math"
 	"strings"
 	"testing"
 	"time"
@@ -10,7 +9,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -23,18 +21,17 @@ func hourlyHistory(t *testing.T, days int, growth map[string]float64) (h promtes
 	return h, time.Unix(0, 0).Add(time.Duration(days) * day)
 }
 
-// shownLines runs a panel's queries for the selected bots, and returns the lines that the panel shows.
+// shownLines runs a panel's queries for the selected bots, and returns their results by legend.
 func shownLines(t *testing.T, p *panel, h promtest.History, end time.Time, bots string) map[string]float64 {
 	t.Helper()
 	require.NoError(t, p.err)
-	results := map[string]float64{}
+	lines := map[string]float64{}
 	for _, q := range p.Queries() {
-		results["Value #"+*q.RefId] = math.NaN()
-		for _, s := range h.At(t, View{Range: day, Step: time.Hour, End: end}.Fill(strings.ReplaceAll(q.Expr, "$bot", bots)), end) {
-			results["Value #"+*q.RefId] = s.F
+		for _, s := range h.At(t, View{Range: day, Step: time.Hour, End: end}.Fill(selectBots(q.Expr, bots)), end) {
+			lines[*q.LegendFormat] = s.F
 		}
 	}
-	return tileLines(t, p, results)
+	return lines
 }
 
 func TestBotThatNeverSentAFallbackHasNoFallbackRate(t *testing.T) {
@@ -46,23 +43,22 @@ func TestBotThatNeverSentAFallbackHasNoFallbackRate(t *testing.T) {
 	h.Load(t, time.Hour, `bot_fallbacks_total{job="j",channel="web",bot="fixed"} 0 5x47`)
 	b, k := newBoard(Defaults(), chatsModule(), nil), collectors.FallbackRate
 	for bots, want := range map[string]map[string]float64{
-		"traced": {"status": promql.NotReported}, "fixed": {thisPeriod: 0}, "shop": {thisPeriod: 0.1}, "shop|traced": {thisPeriod: 0.1},
+		"traced": {}, "fixed": {thisPeriod: 0}, "shop": {thisPeriod: 10}, "shop|traced": {thisPeriod: 10},
 	} {
 		require.InDeltaMapValues(t, want, shownLines(t, b.kpi(k), h, end, bots), 1e-9, bots)
 	}
-	for bot, want := range map[string]float64{"traced": promql.NotReported, "fixed": 0, "shop": 0.1} {
-		got := shownLines(t, b.botChannelTable("", "").kpi("Rate", k), h, end, bot)
-		require.InDeltaMapValues(t, map[string]float64{"Rate": want}, got, 1e-9, bot)
+	for bot, want := range map[string]map[string]float64{"traced": {}, "fixed": {"Rate": 0}, "shop": {"Rate": 0.1}} {
+		require.InDeltaMapValues(t, want, shownLines(t, b.botChannelTable("", "").kpi("Rate", k), h, end, bot), 1e-9, bot)
 	}
-	chart := strings.ReplaceAll(b.trend(k).Queries()[0].Expr, "$bot", "traced")
-	require.Empty(t, h.Over(t, View{Range: day, Step: 3 * time.Hour, End: end}.Fill(chart), end.Add(-day), end, 3*time.Hour))
+	require.Empty(t, chartLines(t, &b.rateTrend(k, "fallbacks").Panel, h, 14*day, end, "traced"))
+	require.Len(t, chartLines(t, &b.rateTrend(k, "fallbacks").Panel, h, 14*day, end, "shop"), 2)
 }
 
 func TestSmallSampleShowsItsValueAndSize(t *testing.T) {
 	p := newBoard(Defaults(), chatsModule(), nil).kpi(collectors.AverageScore)
 	for _, days := range []int{2, 10} { // without and with an earlier period
 		h, end := hourlyHistory(t, days, map[string]float64{collectors.CSATVotes.Name + `{score="4"}`: 1, collectors.CSATPoints.Name + `{}`: 4.1})
-		require.InDeltaMapValues(t, map[string]float64{"small sample": 4.1, "sample size": 24}, shownLines(t, p, h, end, ".*"), 1e-9)
+		require.InDeltaMapValues(t, map[string]float64{thisPeriod: 4.1, smallSample: 24}, shownLines(t, p, h, end, ".*"), 1e-9)
 	}
 	require.Equal(t, "votes", sampleNoun(collectors.AverageScore))
 }
@@ -81,13 +77,9 @@ func TestIncompleteEarlierPeriodIsNotCompared(t *testing.T) {
 	} {
 		h, _ := hourlyHistory(t, 15, map[string]float64{c.series: 10})
 		complete := time.Unix(0, 0).Add(time.Duration(c.completeFrom) * day)
-		require.Contains(t, shownLines(t, b.kpi(c.k), h, complete, ".*"), periodBefore, c.k.Name)
+		require.Contains(t, shownLines(t, b.kpi(c.k), h, complete, ".*"), comparedWith, c.k.Name)
 		lines := shownLines(t, b.kpi(c.k), h, complete.Add(-6*time.Hour), ".*")
 		require.Contains(t, lines, thisPeriod, c.k.Name)
 		require.Len(t, lines, 1, c.k.Name)
-		if c.k.Windowed() {
-			line := View{Range: day, Step: time.Hour, End: complete}.Fill(b.trend(c.k).Queries()[1].Expr)
-			require.Len(t, h.Over(t, line, complete.Add(-day), complete, time.Hour)[0].Floats, 1, "the comparison line starts when it is complete")
-		}
 	}
 }

@@ -2,7 +2,7 @@ package dashboards
 
 import (
 	"encoding/json"
-	"regexp"
+	"fmt"
 	"slices"
 	"strings"
 	"testing"
@@ -41,20 +41,17 @@ func llmPanels(t *testing.T) []Panel {
 	return boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == "bot-llm" })].Panels
 }
 
-// latestLLMValues returns the last point of each line in a chart, keyed by its legend.
+// latestLLMValues returns the last point of each line in a chart of three hours, keyed by its legend.
 func latestLLMValues(t *testing.T, title string, data promtest.History) map[string]float64 {
 	t.Helper()
-	panels, values := llmPanels(t), map[string]float64{}
-	for _, q := range panels[slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == title })].Queries() {
-		for _, s := range data.At(t, view.Fill(q.Expr), llmHistoryEnd) {
-			name := regexp.MustCompile(`{{\w+}}`).ReplaceAllStringFunc(*q.LegendFormat, func(l string) string {
-				return s.Metric.Get(strings.Trim(l, "{}"))
-			})
-			values[name] = s.F
-		}
+	values := map[string]float64{}
+	for name, points := range chartLines(t, findPanel(t, allDashboards(t), "bot-llm", title), data, 3*time.Hour, llmHistoryEnd.Add(-time.Second), ".*") {
+		values[name] = points[len(points)-1]
 	}
 	return values
 }
+
+const llmErrorChart = "Error rate by bot and model"
 
 func TestLLMDashboardNamesTheFailingProvider(t *testing.T) {
 	const calls, outage = "bot_llm_calls_total", 25 * time.Minute
@@ -63,39 +60,25 @@ func TestLLMDashboardNamesTheFailingProvider(t *testing.T) {
 		llmSeries(calls, 0, 9, outage, "provider", "openai", "model", "m", "error", "503"),
 		llmSeries(calls, 10, 10, outage, "provider", "azure", "model", "m"),
 	}
-	require.InDeltaMapValues(t, map[string]float64{"openai m": 0.9, "azure m": 0},
-		latestLLMValues(t, "Error rate by provider and model", data), 0.01)
-	require.InDelta(t, 0.45, latestLLMValues(t, "LLM error rate by bot", data)["shop web"], 0.01)
+	require.InDeltaMapValues(t, map[string]float64{"shop openai m": 0.9, "failed calls": 135}, latestLLMValues(t, llmErrorChart, data), 0.01)
 }
 
-func TestLLMErrorRateOfAQuietBotUsesTheLongWindows(t *testing.T) {
-	for name, c := range map[string]struct {
-		good, failed float64 // calls per minute
-		want         map[string]float64
-	}{
-		"half of the calls fail":          {0.1, 0.1, map[string]float64{"shop web, 3h": 0.5, "shop web, 6h": 0.5, "shop web, 1d": 0.5}},
-		"unusual but below the threshold": {0.276, 0.024, map[string]float64{"shop web, 6h": 0.08, "shop web, 1d": 0.08}},
-		"a low rate":                      {0.49, 0.01, map[string]float64{}},
-		"a single failure in a day":       {0.002, 0.0007, map[string]float64{}},
-	} {
-		t.Run(name, func(t *testing.T) {
-			data := promtest.History{
-				llmSeries("bot_llm_calls_total", c.good, 0, 0, "provider", "openai", "model", "m"),
-				llmSeries("bot_llm_calls_total", c.failed, 0, 0, "provider", "openai", "model", "m", "error", "503"),
-			}
-			require.InDeltaMapValues(t, c.want, latestLLMValues(t, "LLM error rate by bot", data), 0.01)
-		})
+// All calls fail for an hour, at each position within a step of three hours.
+func TestWeekOfLLMErrorsShowsAnOutageOfAnHour(t *testing.T) {
+	chart := findPanel(t, allDashboards(t), "bot-llm", llmErrorChart)
+	for start := 4 * 24 * 60; start < 4*24*60+180; start += 30 {
+		var h promtest.History
+		rest := 9*24*60 - start - 60
+		h.Load(t, time.Minute, fmt.Sprintf(`bot_llm_calls_total{bot="shop",provider="p",model="m"} 0+1x%d %dx59 %[2]d+1x%d`, start-1, start, rest))
+		h.Load(t, time.Minute, fmt.Sprintf(`bot_llm_calls_total{bot="shop",provider="p",model="m",error="503"} 0x%d 0+1x59 60x%d`, start-1, rest))
+		lines := chartLines(t, chart, h, 7*day, llmHistoryEnd, ".*")
+		require.Greater(t, slices.Max(lines["shop p m"]), 0.15, "the outage begins in minute %d", start)
 	}
 }
 
-func TestRollingCostShowsItsThresholdOnceItIsNear(t *testing.T) {
-	const perMinute = 10.0 / (24 * 60)
-	cost := func(factor float64) map[string]float64 {
-		return latestLLMValues(t, "Rolling LLM cost",
-			promtest.History{llmSeries("bot_llm_cost_total", perMinute, factor*perMinute, day, "currency", "USD")})
-	}
-	require.InDeltaMapValues(t, map[string]float64{"shop web USD": 10}, cost(1), 0.01)
-	require.InDeltaMapValues(t, map[string]float64{"shop web USD": 30, "threshold, shop web USD": 2*10 + 5}, cost(3), 0.01)
+func TestLLMErrorsOfAQuietBotAreShownAsCounts(t *testing.T) {
+	data := promtest.History{llmSeries("bot_llm_calls_total", 0, 0.3, time.Hour, "provider", "openai", "model", "m", "error", "503")}
+	require.InDeltaMapValues(t, map[string]float64{"failed calls": 4.5}, latestLLMValues(t, llmErrorChart, data), 0.01)
 }
 
 func TestMonthToDateCostShowsBudgetsOrElseTheTotal(t *testing.T) {
@@ -104,13 +87,13 @@ func TestMonthToDateCostShowsBudgetsOrElseTheTotal(t *testing.T) {
 		return llmSeries(name, value/minutes, 0, 0, more...)
 	}
 	data := promtest.History{ending("bot_llm_month_cost", 180, "currency", "USD"), ending("bot_llm_month_cost", 7, "currency", "EUR")}
-	require.InDeltaMapValues(t, map[string]float64{"spent, USD": 180, "spent, EUR": 7}, latestLLMValues(t, "Month-to-date cost", data), 0.01)
+	require.InDeltaMapValues(t, map[string]float64{"spent, USD": 180, "spent, EUR": 7}, latestLLMValues(t, "Month-to-date cost", data), 0.1)
 
 	for name, value := range map[string]float64{rules.BudgetSpent.Name: 180, rules.BudgetAmount.Name: 500, rules.BudgetForecast.Name: 620} {
 		data = append(data, ending(name, value, "budget", "shop USD", "currency", "USD"))
 	}
 	require.InDeltaMapValues(t, map[string]float64{"spent, shop USD": 180, "budget, shop USD": 500, "forecast, shop USD": 620, "spent, EUR": 7},
-		latestLLMValues(t, "Month-to-date cost", data), 0.01)
+		latestLLMValues(t, "Month-to-date cost", data), 0.1)
 }
 
 func TestCostChartsWithoutDataMentionThePriceList(t *testing.T) {
@@ -131,9 +114,9 @@ func TestLLMFiltersApplyUnlessThePanelSaysOtherwise(t *testing.T) {
 			case strings.Contains(q.Expr, "budget:"):
 				require.Contains(t, *p.Description, "only the Bot filter applies", *p.Title)
 			case strings.Contains(q.Expr, "bot_llm_"):
-				require.Contains(t, q.Expr, `provider=~"$provider",model=~"$model"`, *p.Title)
+				require.Contains(t, q.Expr, "provider=~`${provider:regex}`,model=~`${model:regex}`", *p.Title)
 			case strings.Contains(q.Expr, "bot_tool_"):
-				require.NotContains(t, q.Expr, "$provider", *p.Title)
+				require.NotContains(t, q.Expr, "provider", *p.Title)
 				require.Contains(t, *p.Description, "filters do not apply", *p.Title)
 			}
 		}

@@ -24,24 +24,24 @@ func messagesModule() module {
 }
 
 func messagesBoard(b *board) {
-	b.statusRow()
-	b.place(b.volume(collectors.AllMessages).noValue(noMessage).withWidth(6), 18, b.y, 4)
-	b.place(b.multiStat("Messages per user", "Average number of messages that a user sends.\n\n"+
-		"- **Per day**: covers the days that ended in the selected time range.\n"+
-		"- **Per chat**: covers the chats that closed in the selected time range.\n"+
-		"- **Per user**: covers the last 1, 7 or 30 days (see \"User window\").",
-		collectors.MessagesOfUserPerDay, collectors.MessagesPerChat).
-		instant("messages per user"+userWindowSuffix, b.perUser(collectors.MessagesOfUsers), decimals(1)).
-		noValue(noMessage).withWidth(6), 18, b.y+4, 5)
-	b.line(9,
+	b.row(rangeRow)
+	b.line(tileHeight,
+		b.kpi(collectors.AllMessages).noValue(noMessage),
+		b.multiStat("Messages per user", "Average number of messages that a user sends.\n\n"+
+			"- **Per day**: covers the days that ended in the selected time range.\n"+
+			"- **Per chat**: covers the chats that closed in the selected time range.\n"+
+			"- **Per user**: covers the last 1, 7 or 30 days (see \"User window\").",
+			collectors.MessagesOfUserPerDay, collectors.MessagesPerChat).
+			instant("messages per user"+userWindowSuffix, b.perUser(collectors.MessagesOfUsers), decimals(1)).noValue(noMessage),
+	)
+	b.line(chartHeight,
 		b.bars("Messages over time", "Number of messages, by sender. If user messages continue while bot messages stop, the bot is not "+
 			"responding.").
-			partsOver(collectors.AllMessages, sender, senders...).withComparison(collectors.AllMessages).noValue(noMessage).withWidth(18),
+			partsOver(collectors.AllMessages, sender, senders...).withComparison(collectors.AllMessages).noValue(noMessage),
 	)
 	b.line(13, // with less height, the bar labels would be cut off
 		b.breakdown("Type of interaction", "Number of user messages by input type, such as typed text, a button, voice or an attachment.").
-			instant("{{"+inputLabel.Name+"}}", b.total(countAll(collectors.MessageInputs), inputLabel).Func("sort_desc")).
-			noValue(noMessage).withWidth(6),
+			parts(countAll(collectors.MessageInputs), inputLabel).noValue(noMessage).withWidth(6),
 		b.breakdown("Messages per user per day", "How many messages users send in one day. For example, the \"6–8\" bar is the "+
 			"percentage of a day's users who sent 6 to 8 messages.\n\n"+
 			"Only days that ended in the selected time range are included.").

@@ -13,19 +13,8 @@ func (c outcomeCounts) with(outcomes ...any) collectors.Count {
 // engaged counts the chats that rates of outcomes refer to.
 func (c outcomeCounts) engaged() collectors.Count { return c.all.Not(outcomeLabel.Name, "unengaged") }
 
-// outcomeFields holds the names of the table fields that count chats by outcome.
-type outcomeFields struct {
-	escalated, abandoned, engaged string
-	lost                          string // escalated or abandoned
-}
-
-// queryOutcomes adds the hidden queries and fields that count the chats of each row by outcome.
-func (p *panel) queryOutcomes(chats outcomeCounts) outcomeFields {
-	f := outcomeFields{escalated: p.countQuery(chats.with("escalated")), abandoned: p.countQuery(chats.with("abandoned"))}
-	f.engaged = p.summed("engaged", f.escalated, f.abandoned, p.countQuery(chats.with("resolved", "contained", "transferred")))
-	f.lost = p.summed("lost", f.escalated, f.abandoned)
-	return f
-}
+// lost counts the engaged chats that were not contained.
+func (c outcomeCounts) lost() collectors.Count { return c.with("escalated", "abandoned") }
 
 // outcomeRatesNote describes the columns of outcomeRateColumns as items of a list.
 const outcomeRatesNote = "- **Escalation rate**: percentage of engaged chats that were escalated, including ticket requests.\n" +
@@ -33,6 +22,15 @@ const outcomeRatesNote = "- **Escalation rate**: percentage of engaged chats tha
 	"message.\n"
 
 // outcomeRateColumns adds the columns for the escalation rate and the abandonment rate.
-func (p *panel) outcomeRateColumns(f outcomeFields) *panel {
-	return p.ratioColumn("Escalation rate", f.escalated, f.engaged).ratioColumn("Abandonment rate", f.abandoned, f.engaged)
+func (p *panel) outcomeRateColumns(chats outcomeCounts) *panel {
+	return p.shareColumn("Escalation rate", chats.with("escalated"), chats.engaged()).
+		shareColumn("Abandonment rate", chats.with("abandoned"), chats.engaged())
+}
+
+// outcomesChart charts the number of chats with each outcome. Unlike rates, the counts show the start
+// of a problem even if there are only a few chats a day.
+func (b *board) outcomesChart(chats outcomeCounts, subject string) *panel {
+	return b.bars("Outcomes over time", "Number of closed chats of the selected "+subject+", by outcome. For the meaning of each outcome, "+
+		"see \"Chat outcomes over time\" on the Chats dashboard.").
+		partsOver(count(chats.all), outcomeLabel, chatOutcomes...)
 }

@@ -45,8 +45,9 @@ func TestOverviewKPIsLinkToTheirDashboards(t *testing.T) {
 	for title, want := range map[string][]string{
 		"Users": {"bot-users"}, "Chats": {"bot-chats"}, "Chat handover rate": {"bot-handover"},
 		"CSAT score": {"bot-satisfaction"}, "LLM cost": {"bot-llm"},
-		"Containment rate":           {"bot-chats", "bot-topics", "bot-segments"},
-		"Containment rate over time": {"bot-chats", "bot-topics", "bot-segments"},
+		"Containment rate":             {"bot-chats", "bot-topics", "bot-segments"},
+		"Containment rate over time":   {"bot-chats", "bot-topics", "bot-segments"},
+		"Chat handover rate over time": {"bot-handover"}, "CSAT score over time": {"bot-satisfaction"},
 	} {
 		t.Run(title, func(t *testing.T) {
 			if removed(want[0]) {
@@ -67,28 +68,4 @@ func TestOverviewComparesWithLastWeekByDefault(t *testing.T) {
 	variables := all[slices.IndexFunc(all, func(d Dashboard) bool { return d.UID == overviewUID })].Classic.Templating.List
 	compare := variables[slices.IndexFunc(variables, func(v dashboard.VariableModel) bool { return "$"+v.Name == string(compareOffset) })]
 	assert.Equal(t, "7d", *compare.Current.Value.String)
-}
-
-// Grafana ignores the order of a reducer's list of fields. It reads the query results first, and then
-// the calculated fields in the order of their creation.
-func TestBotTableListsFallbackFieldsInGrafanasOrder(t *testing.T) {
-	p := overviewPanel(t, allDashboards(t), "Bots and channels")
-	var fields []string
-	for _, q := range p.Queries() {
-		fields = append(fields, "Value #"+*q.RefId)
-	}
-	checked := 0
-	for _, tr := range p.Transformations {
-		if tr.Id != "calculateField" {
-			continue
-		}
-		o := tr.Options.(object)
-		if reduce, ok := o["reduce"].(object); ok && reduce["reducer"] == "firstNotNull" {
-			listed := reduce["include"].([]string)
-			assert.Equal(t, listed, slices.DeleteFunc(slices.Clone(fields), func(f string) bool { return !slices.Contains(listed, f) }))
-			checked++
-		}
-		fields = append(fields, o["alias"].(string))
-	}
-	assert.Positive(t, checked)
 }

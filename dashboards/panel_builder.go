@@ -49,7 +49,6 @@ type panel struct {
 	board        *board
 	width        uint32
 	noValueColor string // color of the text that is shown if there is no value
-	emptyReason  string // if set, a chart shows this text instead of the noValue text
 	err          error
 	columns      // empty unless the panel's queries return tables
 }
@@ -87,7 +86,7 @@ func textSize(title, value float64) *common.VizTextDisplayOptionsBuilder {
 
 // stat creates a panel that shows one or a few large numbers.
 func (b *board) stat(title, description string) *panel {
-	return b.panel(title, description, stat.NewPanelBuilder().ReduceOptions(lastValue()).Text(textSize(12, 24)).
+	return b.panel(title, description, stat.NewPanelBuilder().ReduceOptions(lastValue()).Text(textSize(12, 20)).
 		GraphMode(common.BigValueGraphModeNone).Orientation(common.VizOrientationHorizontal), color(plain))
 }
 
@@ -95,7 +94,7 @@ func (b *board) stat(title, description string) *panel {
 func (b *board) breakdown(title, description string) *panel {
 	return b.panel(title, description, bargauge.NewPanelBuilder().ReduceOptions(lastValue()).Text(textSize(12, 18)).
 		DisplayMode(common.BarGaugeDisplayModeBasic).ValueMode(common.BarGaugeValueModeText).MaxVizHeight(60).
-		Orientation(common.VizOrientationHorizontal), color(primary), axisMin(0))
+		Orientation(common.VizOrientationHorizontal), color(primary), fromZero())
 }
 
 // table creates a table panel.
@@ -116,12 +115,12 @@ const sampledPoints = 18.0
 func (b *board) overTime(title, description string, chart *timeseries.PanelBuilder, fields ...field) *panel {
 	return b.panel(title, description, chart.AxisSoftMin(0).Legend(common.NewVizLegendOptionsBuilder().ShowLegend(true)).
 		Tooltip(common.NewVizTooltipOptionsBuilder().Mode(common.TooltipDisplayModeMulti).Sort(common.SortOrderNone)),
-		append([]field{colorMode(dashboard.FieldColorModeIdPaletteClassic), axisMin(0)}, fields...)...)
+		append([]field{colorMode(dashboard.FieldColorModeIdPaletteClassic), fromZero()}, fields...)...)
 }
 
 // bars creates a stacked bar chart, which suits counts over time.
 func (b *board) bars(title, description string) *panel {
-	return b.overTime(title, description+lastBarNote, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval("5m").
+	return b.overTime(title, description+lastStepNote, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval("5m").
 		DrawStyle(common.GraphDrawStyleBars).BarAlignment(common.BarAlignmentAfter).BarWidthFactor(0.9).FillOpacity(80).LineWidth(0).
 		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A")))
 }
@@ -198,6 +197,12 @@ func (p *panel) reuseQueriesOf(from *panel) *panel {
 // noValue sets the text that is shown if there is no value.
 func (p *panel) noValue(text string) *panel { p.FieldConfig.Defaults.NoValue = &text; return p }
 
+// withNames makes a stat panel name its values even if there is only one, which Grafana does not do by default.
+func (p *panel) withNames() *panel {
+	options[stat.Options](p).TextMode = common.BigValueTextModeValueAndName
+	return p
+}
+
 // noValueIsBad shows the noValue text in red, for panels where missing data indicates a failure.
 func (p *panel) noValueIsBad() *panel { p.noValueColor = negative; return p }
 
@@ -213,8 +218,7 @@ func (p *panel) instant(name string, e promql.Expr, fields ...field) *panel {
 	return p.query(name, true, "", e, fields...)
 }
 
-// series adds a query that is evaluated at each step. Its last point includes the end of the time
-// range.
+// series adds a query that is evaluated at each step.
 func (p *panel) series(name string, e promql.Expr, fields ...field) *panel {
 	if e.LooksBack() {
 		// Draw each value over the step that it covers. The tooltip would pair the value with the
@@ -222,7 +226,7 @@ func (p *panel) series(name string, e promql.Expr, fields ...field) *panel {
 		fields = append(slices.Clone(fields), custom("lineInterpolation", common.LineInterpolationStepBefore),
 			custom("hideFrom", common.HideSeriesConfig{Tooltip: true}))
 	}
-	return p.query(name, false, "", e.UpToEnd(), fields...)
+	return p.query(name, false, "", e, fields...)
 }
 
 // query adds a query. The format is empty for time series, which are Grafana's default.
@@ -268,4 +272,43 @@ func (p *panel) override(matcher, option string, fields ...field) *panel {
 func (p *panel) transform(id string, options any) *panel {
 	p.Transformations = append(p.Transformations, dashboard.DataTransformerConfig{Id: id, Options: options})
 	return p
+}
+
+// finish completes a panel before it is placed.
+func (p *panel) finish() {
+	d := &p.FieldConfig.Defaults
+	switch {
+	case p.Type == "timeseries":
+		p.finishAxis()
+	case p.Type == "stat":
+		p.set(mapped(append(slices.Clone(d.Mappings), ifNull(*d.NoValue, p.noValueColor))...))
+		if len(p.Targets) > 1 {
+			p.withNames()
+		}
+	case p.names != nil:
+		p.set(mapped(append(slices.Clone(d.Mappings), ifNull("–", neutral))...))
+		p.arrangeColumns()
+	}
+	if *d.Unit == unitSeconds && d.Decimals != nil && *d.Decimals == 0 {
+		p.set(unit(unitWholeDuration))
+	}
+}
+
+// finishAxis gives a chart's axis legible ticks.
+func (p *panel) finishAxis() {
+	reach := func(v float64) {
+		p.chart(func(c *timeseries.FieldConfig) {
+			if c.AxisSoftMax == nil || *c.AxisSoftMax < v {
+				c.AxisSoftMax = &v
+			}
+		})
+	}
+	switch *p.FieldConfig.Defaults.Unit {
+	case unitCount:
+		reach(20) // keeps the ticks whole, because Grafana 10 labels a tick such as 2.5 with the text for missing values
+		return
+	case unitShare:
+		reach(0.05) // if all values are 0, Grafana's axis would end at 10000%
+	}
+	p.set(anyDecimals()) // otherwise an axis could read 0%, 1%, 1%, 2%
 }

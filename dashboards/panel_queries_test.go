@@ -24,8 +24,7 @@ import (
 // view is a time range of one day.
 var view = View{Range: 24 * time.Hour, Step: 5 * time.Minute}
 
-// forEachQuery calls check for every query of every panel. It omits the copy of a query that
-// promql.Expr.UpToEnd adds for the last point of a chart.
+// forEachQuery calls check for every query of every panel.
 func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheus.Dataquery)) {
 	t.Helper()
 	list, err := All(cfg)
@@ -33,9 +32,6 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 	for _, d := range list {
 		for _, p := range d.Panels {
 			for _, q := range p.Queries() {
-				if _, original, ok := strings.Cut(q.Expr, "> "+promql.End+"\nor "); ok {
-					q.Expr = original
-				}
 				check(d.UID+"/"+*p.Title+"/"+*q.RefId, *q)
 			}
 		}
@@ -47,20 +43,16 @@ func TestQueriesAreShort(t *testing.T) {
 	var lengths []int
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") || strings.Contains(where, "/Alert history") { // these also build their links
-			require.LessOrEqual(t, len(q.Expr), 750, where)
+			require.LessOrEqual(t, len(q.Expr), 450, where)
 			return
 		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
-		maxLength := 400
-		if strings.HasPrefix(where, overviewUID+"/Bots and channels") { // each of these queries chooses between several values
-			maxLength = 900
-		}
-		require.LessOrEqual(t, len(value), maxLength, where)
+		require.LessOrEqual(t, len(value), 400, where)
 		lengths = append(lengths, len(q.Expr))
 	})
 	slices.Sort(lengths)
 	require.LessOrEqual(t, lengths[len(lengths)/2], 190, "median")
-	require.LessOrEqual(t, len(lengths), 400)
+	require.LessOrEqual(t, len(lengths), 315)
 	files, err := defaultFiles()
 	require.NoError(t, err)
 	size := 0
@@ -69,7 +61,7 @@ func TestQueriesAreShort(t *testing.T) {
 			size += len(b)
 		}
 	}
-	require.Less(t, size, 1_300_000)
+	require.Less(t, size, 780_000)
 }
 
 // Missing data must not look like real values. A chart must not draw a line across a gap, and a
@@ -86,7 +78,7 @@ func TestMissingDataIsNotShownAsValues(t *testing.T) {
 			require.Contains(t, q.Expr, ") >= 0", "%s: lines must not span NaN values", where)
 		}
 		if strings.Contains(q.Expr, "@ ${__from:date:seconds} offset $compare") {
-			require.Regexp(t, periodBefore+"|compare|change", *q.LegendFormat)
+			require.Regexp(t, "compare|change", *q.LegendFormat)
 			volumes++
 		}
 	})
@@ -164,7 +156,7 @@ func TestMatchersNormalizesOrRejectsSelectors(t *testing.T) {
 // notShown lists the metrics that no panel shows, keyed by the reason. They are still available at
 // /metrics.
 var notShown = map[string]string{
-	"another metric is more useful":      "bot_feedback_changes_total bot_csat_changes_total bot_chats_ended_total bot_handover_waiting bot_handover_oldest_wait_seconds",
+	"another metric is more useful":      "bot_feedback_total bot_feedback_changes_total bot_csat_changes_total bot_chats_ended_total bot_handover_waiting bot_handover_oldest_wait_seconds",
 	"an alert covers it":                 self.StalledUntil.Name,
 	"the hourly message count covers it": collectors.LastEvent.Name,
 	"the lag covers it":                  "bot_exporter_applied_sequence bot_exporter_replay_remaining_messages bot_exporter_replay_rate bot_exporter_stream_origin_lag_messages",
@@ -198,7 +190,7 @@ func TestEveryMetricIsShown(t *testing.T) {
 // shownDifferently lists the report KPIs that panels show in another form or not at all, keyed by
 // the reason.
 var shownDifferently = map[string][]string{
-	"by a label":              {"Bot messages", "Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Run success rate", "Tool error rate", "Guardrail flag rate", "Guardrail block rate", "Average evaluation score", "Chats with a topic", "Chats by topic", "Tool calls", "Guardrail checks"},
+	"by a label":              {"Bot messages", "Direct requests", "Requests after fallback", "Requests after operator button", "Chats by feedback", "Run success rate", "Tool error rate", "Guardrail flag rate", "Guardrail block rate", "Average evaluation score", "Chats with a topic"},
 	"over time":               {"Human agent messages", "Return visits", "Score by evaluator"},
 	"by the hour of each day": {"Messages by weekday", "Messages by hour of the day"},
 	"as a median or p95":      {"Average bot response time", "Average LLM latency"},
@@ -207,7 +199,7 @@ var shownDifferently = map[string][]string{
 // Every KPI in reports must appear on a panel with the same PromQL expression, apart from grouping
 // and filters. The exceptions are listed in shownDifferently.
 func TestEveryReportedNumberIsShown(t *testing.T) {
-	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|provider|model|mix)=~"\$\w+"|,segment=~.\$\{segment:regex\}.| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
+	plain := regexp.MustCompile(`,(element|title|target|destination|kind|agent|event|topic|provider|model|mix|segment)=~.\$\{\w+:regex\}.| (by|on) \([^)]*\)( group_left \(\))?|>=? \d+|\s`)
 	var panels strings.Builder
 	forEachQuery(t, Defaults(), func(_ string, q prometheus.Dataquery) { panels.WriteString(plain.ReplaceAllString(q.Expr, "") + ";") })
 	scope := promql.Dashboard()

@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 func qualityModule() module {
@@ -13,7 +14,7 @@ func qualityModule() module {
 }
 
 func qualityBoard(b *board) {
-	side, verdict := collectors.GuardrailChecks.Labels[3], collectors.GuardrailChecks.Labels[4]
+	side := collectors.GuardrailChecks.Labels[3]
 	judge, judgment := collectors.EvaluationEvaluator, collectors.EvaluationLabel
 	v, all := b.cfg.Verified, collectors.AllEvaluations
 	looked := all.Numerator.Is(judge.Name, v.Evaluator)
@@ -25,21 +26,9 @@ func qualityBoard(b *board) {
 		"- **Block rate**: percentage of checks that stopped the message.").
 		key("Guardrail", collectors.Guardrail, append(freeFormColumn(), minWidth(120))...).
 		key("Applied to", side, filterable(), mapped(valueMapping("input", "User input", "output", "LLM output")), cellWidth(130))
-	flagged, blocked := checks.countQuery(collectors.FlaggedChecks.Numerator), checks.countQuery(collectors.BlockedChecks.Numerator)
-	number := checks.summed("number", flagged, blocked, checks.countQuery(collectors.Checks.Numerator.Is(verdict.Name, "passed")))
 
-	b.statusLine()
-	b.alertCharts(
-		b.alertChart("Block rate vs. last week", "BotBlocksAboveLastWeek"),
-		b.alertChart("Evaluation score vs. previous period", "BotEvaluationScoreDropped"),
-	)
-	b.line(10,
-		checks.addColumn(number, "Checks", bar(primary)).ratioColumn("Flag rate", flagged, number).
-			ratioColumn("Block rate", blocked, number).sortBy("Checks").
-			noValue(noCheck),
-		b.trend(collectors.BlockedChecks).noValue(noCheck),
-	)
-	b.line(10,
+	b.row(rangeRow)
+	b.statusLine(
 		b.multiStat("Resolution and containment", "If the containment rate is much higher than the verified resolution rate, many "+
 			"users may be leaving without a solution.\n\n"+
 			"- **Verified resolution rate**: percentage of evaluated chats in which the evaluator confirmed that the user's issue "+
@@ -47,14 +36,26 @@ func qualityBoard(b *board) {
 			"- **Containment rate**: percentage of chats that were neither escalated to a human agent nor abandoned. Chats with no "+
 			"user message are ignored unless they were escalated.",
 			settled, collectors.Containment).noValue(noEvaluation).withWidth(6),
+	)
+	b.line(chartHeight,
+		b.rateTrend(collectors.BlockedChecks, "blocked messages").noValue(noCheck),
+		b.lines("Average evaluation score", collectors.ScoreByEvaluator.Description+comparisonLineNote).
+			partsOver(collectors.AverageGrade, collectors.Evaluator).
+			series(legendOf(collectors.Evaluator)+", "+comparedWith,
+				b.chartScope().KPI(collectors.AverageGrade, promql.Interval, compareOffset, collectors.Evaluator), dashed()...).
+			set(unit(unitPlain), axisMax(1)).chart(withoutFill).withLongSteps().watchedBy("BotEvaluationScoreDropped").
+			noValue("No scores, or too few to chart"),
+	)
+	b.line(10,
 		b.table("Evaluations", "Number of times that each evaluator gave each label to a chat or response. The percentages add up to "+
 			"100% for each evaluator. Evaluations without a label are listed as \"(score only)\".").
 			key("Evaluator", judge, append(freeFormColumn(), minWidth(120))...).
 			key("Label", judgment, filterable(), mapped(otherMapping(), valueMapping("", scoreOnly), ifNull(scoreOnly, neutral)), minWidth(100)).
 			kpi("Count", all).
 			column("Percentage", b.total(all, judge, judgment).Per(b.total(all, judge)), units[collectors.UnitRatio]...).sortBy("Count").
-			noValue(noEvaluation).withWidth(9),
-		b.lines("Average evaluation score", collectors.ScoreByEvaluator.Description).
-			partsOver(collectors.AverageGrade, collectors.Evaluator).set(unit(unitPlain), axisMax(1)).noValue("No recent data on scores"),
+			noValue(noEvaluation),
+		checks.kpi("Checks", collectors.Checks, bar(primary)...).
+			shareColumn("Flag rate", collectors.FlaggedChecks.Numerator, collectors.Checks.Numerator).
+			shareColumn("Block rate", collectors.BlockedChecks.Numerator, collectors.Checks.Numerator).sortBy("Checks").noValue(noCheck),
 	)
 }

@@ -1,6 +1,13 @@
 package dashboards
 
-import "github.com/bot-exporter/bot-exporter/collectors"
+import (
+	"fmt"
+
+	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
 
 // Texts for panels without data. Ratings can be missing for two reasons, and noVote mentions both.
 // Either no user gave a rating, or the time range starts before the upgrade that added the gauges of
@@ -18,32 +25,51 @@ func satisfactionModule() module {
 		description: "Shows the customer satisfaction (CSAT) ratings that users give at the end of a chat, from 1 (very unsatisfied) to 5 " +
 			"(very satisfied). If a user changes a rating, only the latest rating is counted.",
 		headlines: func(b *board) headlines {
-			return headlines{numbers: []*panel{b.kpi(collectors.AverageScore).noValue(noVote)}}
+			return headlines{numbers: []*panel{b.kpi(collectors.AverageScore).noValue(noVote)}, trends: []*panel{b.csatTrend()}}
 		},
 	}
 }
 
-func satisfactionBoard(b *board) {
-	standing, score := count(collectors.AverageScore.Denominator), collectors.CSATVotes.Labels[2]
+// csatTrend charts the first rating of each chat, as the alerts do. Counts would say nothing about the
+// score, so the average of a step with few ratings is drawn as a gray point.
+func (b *board) csatTrend() *panel {
+	k := collectors.AverageFirstScore
+	few := b.perStep(count(k.Denominator)).Where(">", 0).Where("<", minStepSample)
+	return b.lines("CSAT score over time", fmt.Sprintf("Average of the first customer satisfaction (CSAT) rating of each chat, from 1 to 5. "+
+		"A gray point is the average of fewer than %v ratings.", minStepSample)).
+		series("CSAT score", b.perStep(k), color(primary)).
+		withComparison(k).
+		series(fmt.Sprintf("under %v ratings", minStepSample), b.perStep(count(k.Numerator)).Div(few),
+			color(neutral), custom("drawStyle", common.GraphDrawStylePoints), custom("pointSize", 6)).
+		withThresholds(collectors.AverageScore).withLongSteps().set(unit(unitPlain), anyMinimum(), axisMax(5)).chart(withoutFill).
+		chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(3.0) }).noValue(noVote) // an axis from 1 would flatten a drop
+}
 
-	b.statusLine()
-	b.alertCharts(
-		b.alertChart("CSAT score vs. threshold", "BotCSATLow"),
-		b.alertChart("CSAT score vs. previous period", "BotCSATDropped"),
-		b.alertChart("Response rate vs. previous period", "BotCSATResponseCollapsed"),
-	)
-	b.line(7,
+func (b *board) ratingsByScore() *panel {
+	order := object{}
+	for i, s := range scores {
+		order[s.value] = i
+	}
+	return b.breakdown("Ratings by score", "Number of CSAT ratings with each score, from 1 (very unsatisfied) to 5 (very satisfied).").
+		parts(count(collectors.AverageScore.Denominator), collectors.CSATVotes.Labels[2], scores...).
+		transform("joinByField", joinByTime).
+		transform("organize", object{"excludeByName": object{}, "indexByName": order, "renameByName": object{}}).noValue(noVote)
+}
+
+func satisfactionBoard(b *board) {
+	b.row(rangeRow)
+	b.line(tileHeight,
 		b.kpi(collectors.AverageScore).noValue(noVote),
 		b.kpi(collectors.Votes).noValue(noVote),
 		b.kpi(collectors.ResponseRate).noValue(noSurvey),
-		b.breakdown("Ratings by score", "Number of CSAT ratings with each score, from 1 (very unsatisfied) to 5 (very satisfied).").
-			parts(standing, score, scores...).noValue(noVote),
 	)
-	b.line(8,
-		b.trend(collectors.AverageScore).noValue(noVote),
-		b.trend(collectors.ResponseRate).noValue(noSurvey),
+	b.statusLine()
+	b.line(chartHeight,
+		b.csatTrend(),
+		b.rateTrend(collectors.ResponseRate, "answered surveys").withLongSteps().noValue(noSurvey),
 	)
 	b.line(9,
+		b.ratingsByScore().withWidth(8),
 		b.botChannelTable("Bots and channels", "Customer satisfaction (CSAT) for each bot and channel.\n\n"+
 			"- **CSAT score**: average rating, from 1 to 5.\n"+
 			"- **Satisfaction rate**: percentage of ratings that are 4 or 5.\n"+

@@ -4,7 +4,9 @@ import (
 	"slices"
 	"time"
 
+	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+	"github.com/grafana/grafana-foundation-sdk/go/table"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
@@ -14,32 +16,24 @@ import (
 
 const recentWindow promql.Window = "1h" // lookback of the panels that show the current state
 
-// statusRow adds the status line and starts the row for the selected time range.
-func (b *board) statusRow() {
-	b.statusLine()
-	b.alertCharts()
-}
+// rangeRow is the heading of the panels that cover the selected time range.
+const rangeRow = "In the selected time range"
 
-// statusLine adds the first line of a module's dashboard, with the firing alerts, any extra panels
-// and the age of the data. It is low, to leave the first screen to the charts.
+// statusLine adds a line with the firing alerts, any extra tiles and the age of the data. Only the
+// dashboards that alerts link to have this line.
 func (b *board) statusLine(extra ...*panel) {
-	b.row("Current status")
-	b.line(3, slices.Concat([]*panel{b.alertList("Firing alerts").withWidth(uint32(20 - 6*len(extra)))}, extra,
-		[]*panel{b.dataAge().link("Exporter health", healthUID).withWidth(4)})...)
-}
-
-// alertCharts lays out the charts of a dashboard's alerts so that they fit on a laptop's first
-// screen, and then starts the row for the selected time range. It skips the nil charts of disabled
-// alerts.
-func (b *board) alertCharts(charts ...*panel) {
-	const perLine = 4
-	charts = slices.DeleteFunc(charts, func(p *panel) bool { return p == nil })
-	if len(charts) > perLine {
-		b.grid(6, perLine, charts...)
-	} else {
-		b.grid(7, perLine, charts...)
+	age := b.dataAge().withWidth(4)
+	if b.UID != healthUID {
+		age.link("Exporter health", healthUID)
 	}
-	b.row("In the selected time range")
+	// Each pair of heights shows whole rows: two on a module's dashboard, and three on the overview.
+	height, rowHeight := uint32(tileHeight), common.TableCellHeightLg
+	if b.UID == overviewUID {
+		height, rowHeight = tileHeight+1, common.TableCellHeightMd
+	}
+	list := b.alertList()
+	options[table.Options](list).CellHeight = &rowHeight
+	b.line(height, slices.Concat([]*panel{list}, extra, []*panel{age})...)
 }
 
 // dataAge shows how long ago a ready exporter was last scraped. During the first day after
@@ -63,9 +57,7 @@ func (b *board) dataAge() *panel {
 // backfilled returns a query whose value is -1 if any KPI series exist. Panels fall back to it when
 // no exporter was scraped, and display the -1 as a note that the data was backfilled.
 func (b *board) backfilled() promql.Expr {
-	s := b.scope
-	s.BotChannel, s.Replicas = nil, nil
-	return promql.Number(0).Mul(s.Of(collectors.ChatsStarted).Now().Aggregate("count")).Sub(promql.Number(1))
+	return promql.Number(0).Mul(b.allBots().Of(collectors.ChatsStarted).Each().Aggregate("count")).Sub(promql.Number(1))
 }
 
 var backfilledMapping = dashboard.ValueMapping{ValueMap: &dashboard.ValueMap{Type: dashboard.MappingTypeValueToText,

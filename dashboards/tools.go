@@ -2,7 +2,6 @@ package dashboards
 
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 // toolsModule has no dashboard of its own. Agents use tools together with LLMs, so its panels
@@ -12,9 +11,8 @@ func toolsModule() module {
 	const unfiltered = " Tool calls have no provider or model, so those two filters do not apply."
 	return module{sharedPanels: map[string]func(*board) []*panel{"bot-llm": func(b *board) []*panel {
 		return []*panel{
-			b.alertErrorRateChart("Tool error rate (all models)", "Percentage of tool calls that failed, for each tool, bot and channel."+
-				unfiltered, "BotToolErrorsHigh", collectors.FailedCallsOfTools, collectors.Tool, metric.Bot, metric.Channel).
-				noValue(noToolCall),
+			b.errorRateChart("Tool error rate (all models)", "Percentage of tool calls that failed, for each bot and tool."+unfiltered,
+				collectors.FailedCallsOfTools, collectors.Tool).noValue("No failed tool calls"),
 			b.table("Tools", "Number of calls, error rate and latency for each tool, such as an API or a knowledge base."+unfiltered).
 				key("Tool", collectors.Tool, append(freeFormColumn(), minWidth(120))...).
 				callColumns(collectors.FailedCallsOfTools).

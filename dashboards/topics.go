@@ -1,6 +1,9 @@
 package dashboards
 
-import "github.com/bot-exporter/bot-exporter/collectors"
+import (
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
 
 func topicsModule() module {
 	return module{
@@ -12,35 +15,37 @@ func topicsModule() module {
 }
 
 func topicsBoard(b *board) {
-	topic, outcome := collectors.Topic, collectors.TopicChats.Labels[3]
-	b.filter(topic, "Topic", collectors.TopicChats)
-	chats := collectors.ChatsWithTopic
 	const none = "No recent data on topics"
+	b.filter(collectors.Topic, "Topic", collectors.TopicChats)
+	chats := outcomeCounts{collectors.ChatsWithTopic.Numerator}
 
-	table := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
-		"message or the chat was escalated to a human agent.\n\n"+outcomeRatesNote+
-		"- **Negative impact on containment**: above 0 if chats on the topic are escalated or abandoned more often than average. "+
-		"For example, a topic has 30% of all such chats but only 10% of all engaged chats. Its impact is 30% − 10% = 20%.").
-		key("Topic", topic, append(freeFormColumn(), minWidth(140))...)
-	counts := outcomeCounts{chats.Numerator}
-	ended := table.queryOutcomes(counts)
-	table.addColumn(table.summed("chats", ended.engaged, table.countQuery(counts.with("unengaged"))), "Chats", bar(primary)).
-		outcomeRateColumns(ended)
-	// These two totals have no topic label and are the last queries, so Grafana's merge adds them
-	// to every row.
-	table.derived("of lost", ended.lost, "/", table.hiddenQuery(b.total(count(counts.with("escalated", "abandoned"))))).
-		derived("of engaged", ended.engaged, "/", table.hiddenQuery(b.total(count(counts.engaged()))))
-
-	b.statusRow()
-	b.line(12, table.derived("effect", "of lost", "-", "of engaged").
-		addColumn("effect", "Negative impact on containment", units[collectors.UnitRatio]).
-		sortBy("Negative impact on containment").noValue(none))
+	b.row(rangeRow)
+	b.line(9, b.topicTable(chats).noValue(none))
 	b.line(9,
-		b.bars("Topics over time", "Number of closed chats, by topic.\n\n"+
-			"The top seven topics are shown separately, and the rest are summed as \"others\".").
-			topSeries(b.of(collectors.TopicChats), topic).noValue(none),
-		b.bars("Outcomes over time", "Number of closed chats on the selected topics, by outcome. For the meaning of each outcome, see "+
-			"\"Chat outcomes over time\" on the Chats dashboard.").
-			partsOver(chats, outcome, chatOutcomes...).noValue(none),
+		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).noValue(none),
+		b.outcomesChart(chats, "topics").noValue(none),
 	)
+}
+
+// topicTable lists the topics, ordered by how much they lower the containment rate.
+func (b *board) topicTable(chats outcomeCounts) *panel {
+	const impact = "Containment lost"
+	topic := collectors.Topic
+	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
+		"message or the chat was escalated to a human agent.\n\n"+outcomeRatesNote+
+		"- **"+impact+"**: by how many percentage points the containment rate of all topics would rise if this topic did as well as "+
+		"the average. It is negative for a topic that does better.").
+		key("Topic", topic, append(freeFormColumn(), minWidth(140))...).
+		column("Chats", b.total(count(chats.all), topic).Where(">", 0), bar(primary)...).
+		outcomeRateColumns(chats)
+
+	all := b.withoutFilters()
+	notContained := share("", chats.lost(), chats.engaged())
+	weight := inPercent(b.total(count(chats.engaged()), topic).Per(all.Count(chats.engaged(), promql.Range, "")))
+	own := p.hiddenQuery("not contained", b.total(notContained, topic))
+	size := p.hiddenQuery("percentage of all engaged chats", weight)
+	// This result has no topic label and comes last, so Grafana's merge adds it to every row.
+	average := p.hiddenQuery("not contained, all topics", all.KPI(notContained, promql.Range, ""))
+	return p.addColumn(p.calculate("points", p.calculate("above average", own, "-", average), "*", size), impact,
+		[]field{unit(unitPoints), decimals(1)}).sortBy(impact)
 }

@@ -45,14 +45,9 @@ func trafficModule() module {
 // weeklyTraffic returns the number of messages in each hour of the week. There are 168 series per
 // bot and channel, so it reads only the two ends of the time range.
 func (b *board) weeklyTraffic() promql.Expr {
-	return increaseByEndpoints(b.of(collectors.Traffic), weekday, hour)
-}
-
-// increaseByEndpoints returns the difference between a counter's values at the end and the start of
-// the selected time range.
-func increaseByEndpoints(s promql.Selector, by ...metric.Label) promql.Expr {
-	now := s.LastOverTime(recentWindow).Sum(by...)
-	return now.Sub(s.Ago(promql.Range).LastOverTime(recentWindow).Sum(by...).Or(promql.Number(0).Mul(now)))
+	last := func(s promql.Selector) promql.Expr { return s.LastOverTime(recentWindow).Sum(weekday, hour) }
+	none := promql.Number(0).Mul(last(b.allBots().Of(collectors.Traffic)))
+	return last(b.of(collectors.Traffic)).Sub(last(b.of(collectors.Traffic).Ago(promql.Range)).Or(none))
 }
 
 func trafficBoard(b *board) {
@@ -62,10 +57,11 @@ func trafficBoard(b *board) {
 	b.addVariable(inTitles)
 	week := b.heatTable(b.weeklyTraffic()).withWidth(14).noValue(noMessage)
 
+	b.row(rangeRow)
 	b.statusLine()
-	b.alertCharts(b.alertChart("User messages vs. usual", "BotTrafficStopped"))
 	b.line(7, b.bars("Messages over time", "Number of messages, by channel. Times are in your browser's time zone.").
-		partsOver(collectors.AllMessages, metric.Channel).withComparison(collectors.AllMessages).noValue(noMessage))
+		partsOver(collectors.AllMessages, metric.Channel).withComparison(collectors.AllMessages).
+		watchedBy("BotTrafficStopped").noValue(noMessage))
 	b.place(b.barsFromTable("By day of the week"+zoneSuffix,
 		"Number of messages on each day of the week, in the exporter's time zone. For a fair comparison, select a whole number of weeks, "+
 			"such as 7 or 28 days.",
@@ -92,7 +88,7 @@ func (b *board) heatTable(week promql.Expr) *panel {
 		transform("sortBy", sortOptions(hour.Name, false)).transform("sortBy", sortOptions(weekday.Name, false)).
 		transform("groupingToMatrix", object{"rowField": hour.Name, "columnField": weekday.Name, "valueField": "Value", "emptyValue": "zero"}).
 		transform("organize", object{"renameByName": names, "excludeByName": object{}, "indexByName": object{}}).
-		set(colorMode(dashboard.FieldColorModeIdContinuousBlues), axisMin(0)).
+		set(colorMode(dashboard.FieldColorModeIdContinuousBlues), fromZero()).
 		override("byRegexp", "^(Mon|Tue|Wed|Thu|Fri|Sat|Sun)$", custom("cellOptions", cell), custom("align", common.FieldTextAlignmentCenter),
 			minWidth(44)).
 		override("byName", "Hour", cellWidth(56), color(plain), unit("string"))

@@ -21,7 +21,7 @@ func usersModule() module {
 }
 
 func usersBoard(b *board) {
-	b.statusRow()
+	b.row(rangeRow)
 	b.line(7, append(append([]*panel{
 		b.stat("Unique users", "Number of unique users in the last 24 hours, 7 days and 30 days. The periods overlap, so do not add "+
 			"the numbers up."+endOfRangeNote).

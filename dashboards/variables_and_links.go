@@ -2,7 +2,6 @@ package dashboards
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
@@ -23,8 +22,6 @@ const (
 
 // Texts for panel titles and legends.
 const (
-	thisPeriod       = "this period" // name of the current value in a stat panel
-	periodBefore     = "comparison"  // name of the earlier period's value in a stat panel
 	userWindowText   = "last $window"
 	userWindowSuffix = " (" + userWindowText + ")" // ends the titles of panels that count users in a rolling window
 	comparedWith     = "${compare:text}"           // name of the comparison period that the user selected
@@ -55,11 +52,18 @@ func (b *board) filter(l metric.Label, label string, def *metric.Def) {
 	b.scope.Filters = append(b.scope.Filters, l)
 }
 
-// textFilter is like filter, but for a label whose values may contain double quotes. See
-// [promql.Scope.TextFilters].
-func (b *board) textFilter(l metric.Label, label string, def *metric.Def) {
-	b.variable(l, label, def, promql.Job, metric.Bot, metric.Channel)
-	b.scope.TextFilters = append(b.scope.TextFilters, l)
+// withoutFilters returns the dashboard's scope without the variables that filter added.
+func (b *board) withoutFilters() promql.Scope {
+	s := b.scope
+	s.Filters = nil
+	return s
+}
+
+// allBots returns the dashboard's scope without the variables that select bots and channels.
+func (b *board) allBots() promql.Scope {
+	s := b.scope
+	s.BotChannel = nil
+	return s
 }
 
 // variable adds a multi-value dashboard variable for a label. The last argument lists other
@@ -68,11 +72,6 @@ func (b *board) textFilter(l metric.Label, label string, def *metric.Def) {
 func (b *board) variable(l metric.Label, label string, def *metric.Def, with ...metric.Label) {
 	v := b.labelValuesVariable(l.Name, l, def, with...)
 	v.Label, v.AllValue = &label, new(".*")
-	b.addMultiVariable(v)
-}
-
-// addMultiVariable adds a multi-value variable with "All" selected.
-func (b *board) addMultiVariable(v dashboard.VariableModel) {
 	v.Multi, v.IncludeAll = new(true), new(true)
 	v.Current = &dashboard.VariableOption{
 		Selected: new(true), Text: dashboard.StringOrArrayOfString{ArrayOfString: []string{"All"}},
@@ -81,36 +80,15 @@ func (b *board) addMultiVariable(v dashboard.VariableModel) {
 	b.addVariable(v)
 }
 
-// topSevenVariable holds the seven label values with the highest counts in the selected time range.
-const topSevenVariable promql.Window = "$seven"
-
-// addTopSevenVariable adds a hidden dashboard variable that holds the seven label values whose
-// counters grew most. To keep the query cheap, it reads only the two ends of the time range. If no
-// exporter was running at the end or the counters were reset, it reads a sample every four hours
-// instead. It decides this for each series, because the exporter can retire some series of a label
-// value, and their old counts would then be subtracted from the growth of the others.
-func (b *board) addTopSevenVariable(s promql.Selector, l metric.Label) {
-	each := append(slices.Clone(s.Def().Labels), promql.Partition)
-	text, err := increaseByEndpoints(s, each...).Where(">=", 0).Or(s.In(promql.Range+":4h", each...)).Sum(l).Top(7).PromQL()
-	b.errs = append(b.errs, err)
-	v := queryVariable(string(topSevenVariable[1:]), "query_result("+strings.ReplaceAll(text, "\n", " ")+")") // Grafana reads only one line
-	v.Regex, v.Hide = new(`/="(.*)"/`), new(dashboard.VariableHideHideVariable)
-	b.addMultiVariable(v)
-}
-
 func (b *board) labelValuesVariable(name string, l metric.Label, def *metric.Def, with ...metric.Label) dashboard.VariableModel {
 	matchers, series := b.cfg.matchers(), def.Name
 	for _, w := range with {
-		matchers = append(matchers, w.Name+`=~"$`+w.Name+`"`)
+		matchers = append(matchers, promql.Selected(w))
 	}
 	if len(matchers) > 0 {
 		series += "{" + strings.Join(matchers, ",") + "}"
 	}
-	return queryVariable(name, fmt.Sprintf("label_values(%s, %s)", series, l.Name))
-}
-
-// queryVariable returns a variable whose options come from a query.
-func queryVariable(name, query string) dashboard.VariableModel {
+	query := fmt.Sprintf("label_values(%s, %s)", series, l.Name)
 	return dashboard.VariableModel{
 		Type: dashboard.VariableTypeQuery, Name: name, Datasource: &promDatasource, Query: stringQuery(query), Definition: &query,
 		Refresh: new(dashboard.VariableRefreshOnTimeRangeChanged), Sort: new(dashboard.VariableSortAlphabeticalCaseInsensitiveAsc),

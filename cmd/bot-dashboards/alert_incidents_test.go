@@ -23,13 +23,20 @@ type incident struct {
 	length time.Duration // how long ago the problem began
 	series []growth
 
-	// Patterns for the legends of the chart's lines. The defaults are any line that is not a
-	// threshold, and the threshold line.
-	value, threshold string
-	below            bool    // the alert fires if the value is below the threshold
-	derived          bool    // the number in the notification is derived from the lines, so no line equals it
-	budget           float64 // the bot's monthly budget
+	// The chart shows the incident if the line named value ends above the reference, or below it.
+	value, reference string
+	below            bool
+
+	budget float64 // the bot's monthly budget
 }
+
+// References that many incidents share.
+const (
+	thresholdLine = "threshold"
+	lastWeekLine  = "last week"
+	zeroLine      = "zero"
+	ownStart      = "its own first point"
+)
 
 // growth is a series that grows by a fixed amount per hour, and by another amount during the incident.
 type growth struct {
@@ -68,13 +75,13 @@ const (
 )
 
 func silence(window string, length time.Duration, messages float64) incident {
-	return incident{rule: "BotSilent " + window, length: length, below: true, value: "^bot replies", threshold: "^user messages, last " + window,
+	return incident{rule: "BotSilent " + window, length: length, below: true, value: "bot replies", reference: "user messages",
 		series: []growth{steady(messagesOfUsers, messages), steady(startedChats, messages/4), {botReplies, messages, 0}}}
 }
 
 func trafficStop(window string, length time.Duration, messages float64) incident {
-	return incident{rule: "BotTrafficStopped " + window, length: length, below: true, derived: true, threshold: "^usual in " + window,
-		value: "^user messages", series: []growth{{messagesOfUsers, messages, 0}}}
+	return incident{rule: "BotTrafficStopped " + window, length: length, below: true, value: incidentChannel, reference: lastWeekLine,
+		series: []growth{{messagesOfUsers, messages, 0}}}
 }
 
 // unusualIncidents returns an incident for each default rule that compares with usual values. The
@@ -88,7 +95,7 @@ func unusualIncidents() []incident {
 		parsed, _ := model.ParseDuration(a.Window)
 		window := time.Duration(parsed)
 		n, few := 300/window.Hours(), 8/window.Hours() // events per hour
-		i := incident{rule: a.Key + " " + a.Window + " usual", length: window * 5 / 6, value: "^last " + a.Window, threshold: "^last week"}
+		i := incident{rule: a.Key + " " + a.Window + " usual", length: window * 5 / 6, value: "rate", reference: lastWeekLine}
 		// A rate rises from 10% to 35%.
 		good := func(series string) growth { return growth{series, 0.9 * n, 0.65 * n} }
 		bad := func(series string) growth { return growth{series, 0.1 * n, 0.35 * n} }
@@ -103,15 +110,18 @@ func unusualIncidents() []incident {
 			for _, name := range []string{"bot_feedback_total", "bot_feedback_ratings"} {
 				i.series = append(i.series, good(name+`{rating="positive"}`), bad(name+`{rating="negative"}`))
 			}
+			i.below = true // the chart shows the positive rate
 		case "BotCSATDropped":
-			i.series, i.below = []growth{steady(csatRatings, n), {csatPoints, 4.2 * n, 2.8 * n}}, true
+			i.series = []growth{steady(csatRatings, n), {csatPoints, 4.2 * n, 2.8 * n}}
+			i.value, i.below = "CSAT score", true
 		case "BotModelErrorsHigh": // all calls fail, but they are too few for the fixed threshold
-			i = incident{rule: i.rule, length: i.length, series: []growth{{goodLLMCalls, few, 0}, {badLLMCalls, 0, few}}}
+			i.series = []growth{{goodLLMCalls, few, 0}, {badLLMCalls, 0, few}}
+			i.value, i.reference = "failed calls", ownStart
 		case "BotToolErrorsHigh":
-			i = incident{rule: i.rule, length: i.length, series: []growth{{goodToolCalls, few, 0}, {badToolCalls, 0, few}}}
+			i.series = []growth{{goodToolCalls, few, 0}, {badToolCalls, 0, few}}
+			i.value, i.reference = "failed calls", ownStart
 		case "BotSegmentUnhealthy":
 			i = segmentIncident(a.Window+" usual", i.length, 3*n)
-			i.derived = true // the rule reports the number of affected chats, and the chart shows their share
 		default:
 			continue // TestEveryKPIAlertHasAnIncident reports the rule
 		}
@@ -125,7 +135,7 @@ func segmentIncident(window string, length time.Duration, chats float64) inciden
 	series := func(segment, outcome string) string {
 		return fmt.Sprintf("bot_segment_chats_total{segment=%q,outcome=%q}", segment, outcome)
 	}
-	return incident{rule: "BotSegmentUnhealthy " + window, length: length, value: "^acme & co", threshold: "usual$", series: []growth{
+	return incident{rule: "BotSegmentUnhealthy " + window, length: length, value: "abandoned", reference: ownStart, series: []growth{
 		{series("acme & co", "contained"), 0.93 * chats, 0.7 * chats}, {series("acme & co", "abandoned"), 0.07 * chats, 0.3 * chats},
 		steady(series("globex", "contained"), 0.6*chats), steady(series("globex", "abandoned"), 0.4*chats),
 	}}
@@ -134,34 +144,34 @@ func segmentIncident(window string, length time.Duration, chats float64) inciden
 // incidents has one entry for each rule of the KPI alerts. Most began only just long enough ago for
 // the rule to fire, so a chart that omits the latest minutes does not show them.
 var incidents = append(unusualIncidents(), []incident{
-	{rule: "BotHandoverRateHigh 1h", length: 40 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
-	{rule: "BotHandoverRateHigh 1d", length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
-	{rule: "BotHandoverFell", length: 95 * time.Minute, below: true, series: []growth{steady(startedChats, 200), {handoverChats, 24, 0}}},
-	{rule: "BotHandoverWaitLong", length: 35 * time.Minute, series: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0")},
-	{rule: "BotHandoverWaitingNow now", length: 35 * time.Minute, series: []growth{
+	{rule: "BotHandoverRateHigh 1h", value: "rate", reference: thresholdLine, length: 40 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
+	{rule: "BotHandoverRateHigh 1d", value: "handovers", reference: ownStart, length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
+	{rule: "BotHandoverFell", value: "rate", reference: lastWeekLine, length: 95 * time.Minute, below: true, series: []growth{steady(startedChats, 200), {handoverChats, 24, 0}}},
+	{rule: "BotHandoverWaitLong", value: "p75", reference: thresholdLine, length: 35 * time.Minute, series: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0")},
+	{rule: "BotHandoverWaitingNow now", value: "longest wait", reference: thresholdLine, length: 35 * time.Minute, series: []growth{
 		{"bot_handover_oldest_recent_wait_seconds", 0, 3600}, steady(`bot_handover_requests_total{via="takeover"}`, 30),
 		{"bot_handover_wait_seconds_count", 30, 0},
 	}},
-	{rule: "BotHandoverUnanswered 1d", length: 16 * time.Hour, series: []growth{
+	{rule: "BotHandoverUnanswered 1d", value: "missed", reference: "accepted", length: 16 * time.Hour, series: []growth{
 		{"bot_handover_wait_seconds_count", 6, 1}, {"bot_handover_unanswered_total", 0.5, 6},
 	}},
 
 	silence("10m", 11*time.Minute, 300),
 	silence("45m", 46*time.Minute, 30),
 	silence("1d", 25*time.Hour, 0.5),
-	{rule: "BotAnswersSlow", length: 20 * time.Minute, series: slowdown("bot_response_seconds", `sender="bot",`, 300, "2.5", "30.0")},
-	{rule: "BotFallbackRateHigh 1h", length: 30 * time.Minute, series: []growth{
+	{rule: "BotAnswersSlow", value: "p90", reference: thresholdLine, length: 20 * time.Minute, series: slowdown("bot_response_seconds", `sender="bot",`, 300, "2.5", "30.0")},
+	{rule: "BotFallbackRateHigh 1h", value: "rate", reference: thresholdLine, length: 30 * time.Minute, series: []growth{
 		steady(messagesOfBot, 300), {fallbackReplies, 15, 200},
 	}},
-	{rule: "BotChatsAbandoned 6h", length: 3 * time.Hour, series: []growth{
+	{rule: "BotChatsAbandoned 6h", value: "rate", reference: thresholdLine, length: 3 * time.Hour, series: []growth{
 		{containedChats, 36, 12}, {abandonedChats, 4, 28},
 	}},
 
-	{rule: "BotNegativeFeedbackHigh 1d", length: 14 * time.Hour, series: []growth{
+	{rule: "BotNegativeFeedbackHigh 1d", value: "rate", below: true, reference: thresholdLine, length: 14 * time.Hour, series: []growth{
 		{`bot_feedback_ratings{rating="positive"}`, 8, 3}, {`bot_feedback_ratings{rating="negative"}`, 2, 7},
 	}},
-	{rule: "BotCSATLow", length: 4 * oneDay, below: true, series: []growth{steady(csatRatings, 2), {csatPoints, 8, 6}}},
-	{rule: "BotCSATResponseCollapsed", length: 17 * time.Hour, below: true, series: []growth{
+	{rule: "BotCSATLow", value: "CSAT score", reference: thresholdLine, length: 4 * oneDay, below: true, series: []growth{steady(csatRatings, 2), {csatPoints, 8, 6}}},
+	{rule: "BotCSATResponseCollapsed", value: "rate", reference: lastWeekLine, length: 17 * time.Hour, below: true, series: []growth{
 		steady("bot_csat_offered_total", 20), {csatRatings, 8, 1},
 	}},
 
@@ -170,42 +180,42 @@ var incidents = append(unusualIncidents(), []incident{
 	trafficStop("3h", 185*time.Minute, 20),
 	trafficStop("3d", 4*oneDay, 0.5),
 
-	{rule: "BotModelErrorsHigh 15m", length: 9 * time.Minute, series: []growth{{goodLLMCalls, 600, 20}, {badLLMCalls, 6, 586}}},
-	{rule: "BotModelErrorsHigh 6h", length: 2 * time.Hour, series: []growth{{goodLLMCalls, 15, 9}, {badLLMCalls, 0.1, 6}}},
-	{rule: "BotModelCostHigh", length: 5 * time.Hour, series: []growth{steady(goodLLMCalls, 60), {llmCost, 1, 10}}},
-	{rule: "BotToolErrorsHigh 1h", length: 30 * time.Minute, series: []growth{
+	{rule: "BotModelErrorsHigh 15m", value: "botmodelerrorshigh-15m openai gpt-5", reference: thresholdLine, length: 9 * time.Minute, series: []growth{{goodLLMCalls, 600, 20}, {badLLMCalls, 6, 586}}},
+	{rule: "BotModelErrorsHigh 6h", value: "failed calls", reference: ownStart, length: 2 * time.Hour, series: []growth{{goodLLMCalls, 15, 9}, {badLLMCalls, 0.1, 6}}},
+	{rule: "BotModelCostHigh", value: "USD", reference: "last week, USD", length: 5 * time.Hour, series: []growth{steady(goodLLMCalls, 60), {llmCost, 1, 10}}},
+	{rule: "BotToolErrorsHigh 1h", value: "bottoolerrorshigh-1h search", reference: thresholdLine, length: 30 * time.Minute, series: []growth{
 		{goodToolCalls, 100, 20}, {badToolCalls, 1, 81},
 	}},
-	{rule: "BotBudgetRunningOut", budget: 500, derived: true, value: "^forecast", threshold: "^budget", series: []growth{
+	{rule: "BotBudgetRunningOut", budget: 500, value: "forecast, botbudgetrunningout USD", reference: "budget, botbudgetrunningout USD", series: []growth{
 		steady(llmCost, 1), steady(llmMonthCost, 1),
 	}},
-	{rule: "BotBudgetRunningOut 7d", length: 3 * oneDay, budget: 1e6, series: []growth{
+	{rule: "BotBudgetRunningOut 7d", value: "unpriced calls", reference: zeroLine, length: 3 * oneDay, budget: 1e6, series: []growth{
 		steady(goodLLMCalls, 60), {`bot_llm_unpriced_calls_total{provider="openai",model="gpt-5"}`, 0, 40},
 	}},
-	{rule: "BotBudgetExceeded", length: 10 * time.Minute, budget: 365, threshold: "^budget", series: []growth{
+	{rule: "BotBudgetExceeded", length: 10 * time.Minute, budget: 365, value: "spent, botbudgetexceeded USD", reference: "budget, botbudgetexceeded USD", series: []growth{
 		{llmCost, 1, 60}, {llmMonthCost, 1, 60},
 	}},
-	{rule: "BotBudgetRunningOut month", length: 3 * oneDay, budget: 500, value: "^spent, EUR", threshold: "^budget", series: []growth{
+	{rule: "BotBudgetRunningOut month", length: 3 * oneDay, budget: 500, value: "spent, EUR", reference: "budget, botbudgetrunningout-month USD", series: []growth{
 		{`bot_llm_month_cost{provider="mistral",model="large",currency="EUR"}`, 0, 10},
 	}},
 
-	{rule: "BotBlocksAboveLastWeek last week", length: 30 * time.Minute, series: []growth{
+	{rule: "BotBlocksAboveLastWeek last week", value: "rate", reference: lastWeekLine, length: 30 * time.Minute, series: []growth{
 		steady(`bot_guardrail_checks_total{result="passed"}`, 200), {`bot_guardrail_checks_total{result="blocked"}`, 4, 120},
 	}},
-	{rule: "BotEvaluationScoreDropped", length: 16 * time.Hour, threshold: "previous 7d$", series: []growth{
+	{rule: "BotEvaluationScoreDropped", length: 16 * time.Hour, value: "hallucination", reference: "hallucination, last week", series: []growth{
 		steady(`bot_evaluation_score_count{evaluator="hallucination"}`, 10), {`bot_evaluation_score_sum{evaluator="hallucination"}`, 1, 4},
 	}},
-	{rule: "BotEventsLate", length: 40 * time.Minute, series: slowdown("bot_event_delay_seconds", "", 300, "60.0", "3600.0")},
+	{rule: "BotEventsLate", value: "p90", reference: thresholdLine, length: 40 * time.Minute, series: slowdown("bot_event_delay_seconds", "", 300, "60.0", "3600.0")},
 }...)
 
 // tunedIncidents has one entry for each rule that an alert has only if a user has changed its thresholds.
 var tunedIncidents = []incident{
-	{rule: "BotHandoverRateAboveLastWeek last week", length: 4 * time.Hour, series: []growth{steady(startedChats, 60), {handoverChats, 3, 15}}},
+	{rule: "BotHandoverRateAboveLastWeek last week", value: "rate", reference: lastWeekLine, length: 4 * time.Hour, series: []growth{steady(startedChats, 60), {handoverChats, 3, 15}}},
 	segmentIncident("1h", 80*time.Minute, 400),
 	segmentIncident("12h", 11*time.Hour, 30),
 	segmentIncident("3d", 3*oneDay, 4),
-	{rule: "BotCSATDropped", length: 5 * oneDay, below: true, derived: true, series: []growth{steady(csatRatings, 2), {csatPoints, 9, 7.6}}},
-	{rule: "BotEvaluationScoreDropped", length: 10 * time.Hour, below: true, series: []growth{
+	{rule: "BotCSATDropped", value: "CSAT score", reference: lastWeekLine, length: 5 * oneDay, below: true, series: []growth{steady(csatRatings, 2), {csatPoints, 9, 7.6}}},
+	{rule: "BotEvaluationScoreDropped", value: "tone", reference: "tone, last week", length: 10 * time.Hour, below: true, series: []growth{
 		steady(`bot_evaluation_score_count{evaluator="tone"}`, 10), {`bot_evaluation_score_sum{evaluator="tone"}`, 8, 5},
 	}},
 }

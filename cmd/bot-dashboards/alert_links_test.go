@@ -1,11 +1,8 @@
 package main
 
 import (
-	"cmp"
-	"encoding/json"
 	"fmt"
 	"maps"
-	"math"
 	"net/url"
 	"os"
 	"path"
@@ -22,6 +19,7 @@ import (
 	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
+	prom "github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -97,8 +95,8 @@ func TestEveryKPIAlertHasAnIncident(t *testing.T) {
 }
 
 // The test causes every KPI alert in Prometheus, and follows the links from its notification and
-// from the overview. The first screen of the dashboard must have a chart whose last point has crossed
-// the threshold. The link from the alert history must open a time range that includes the alert.
+// from the overview. The first screen of the dashboard must have a chart that ends with the incident.
+// The link from the alert history must open a time range that includes the alert.
 func TestAlertLinksOpenAChartOfTheProblem(t *testing.T) {
 	// The packaged dashboards must work with a user's budgets.
 	b, active := followAlertLinks(t, incidents, incidentConfig().Rules, dashboards.Defaults())
@@ -153,17 +151,21 @@ func followAlertLinks(t *testing.T, list []incident, cfg rules.Config, boardConf
 			requireHeldForPendingPeriod(t, api, rule, i.bot(), incidentsEnd)
 
 			t.Run("notification", func(t *testing.T) {
-				b.requireProblemVisible(t, string(alert.Annotations["dashboard_url"]), i, rule, alert)
+				b.requireProblemVisible(t, string(alert.Annotations["dashboard_url"]), i, rule)
 			})
 			if combined := incidentRule(cfg, rule.Name); combined != nil {
 				t.Run("notification of the incident rule", func(t *testing.T) {
 					sent, ok := findAlert(active, combined, i.bot())
 					require.True(t, ok, "the incident rule does not fire")
-					b.requireProblemVisible(t, string(sent.Annotations["dashboard_url"]), i, rule, alert)
+					// Templates ignore the query offset of this test, so this link cannot find the window that fires.
+					// TestEveryAlertFires checks its time range.
+					want, _, _ := strings.Cut(string(alert.Annotations["dashboard_url"]), "from=")
+					got, _, _ := strings.Cut(string(sent.Annotations["dashboard_url"]), "from=")
+					require.Equal(t, want, got)
 				})
 			}
 			t.Run("overview", func(t *testing.T) {
-				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), i, rule, alert)
+				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), i, rule)
 			})
 		})
 	}
@@ -262,62 +264,50 @@ func (b browser) dashboard(t *testing.T, uid string) dashboards.Dashboard {
 	return b.boards[i]
 }
 
-var cellPlaceholder = regexp.MustCompile(`\$\{__data\.fields\.(\w+)(:percentencode)?\}`)
-
 // alertLink returns the link of an alert's row in one of the overview's tables.
 func (b browser) alertLink(t *testing.T, title string, alert v1.Alert) string {
 	t.Helper()
-	panels := b.dashboard(t, "bot-overview").Panels
-	p := &panels[slices.IndexFunc(panels, func(p dashboards.Panel) bool { return *p.Title == title })]
-	var organize transformation
-	for _, tr := range p.Transformations {
-		if tr.Id == "organize" {
-			text, err := json.Marshal(tr.Options)
-			require.NoError(t, err)
-			require.NoError(t, json.Unmarshal(text, &organize))
-		}
-	}
-	for name, title := range maps.Clone(organize.RenameByName) {
-		field, _, _ := strings.Cut(name, " (") // merging rows appends the reducer to a field's name
-		organize.RenameByName[field] = title
-	}
-	row := map[string]any{} // keyed by column title
-	for _, q := range p.Queries() {
-		result, _, _, err := b.api.Query(t.Context(), dashboards.View{Range: oneDay, Step: time.Hour, End: b.now}.Fill(q.Expr), b.now)
-		require.NoError(t, err)
-		rows := 0
-		for _, s := range result.(model.Vector) {
-			if s.Metric["alertname"] == alert.Labels["alertname"] && s.Metric["bot"] == alert.Labels["bot"] {
-				rows++
-				row[organize.RenameByName["Value #"+*q.RefId]] = float64(s.Value)
-				for name, value := range s.Metric {
-					row[organize.RenameByName[string(name)]] = string(value)
-				}
-			}
-		}
-		require.LessOrEqual(t, rows, 1, "%s must have one row for an incident, however many rules fire", title)
-	}
-	require.NotEmpty(t, row, "%s does not list the alert", title)
-	link := styleOf(p, "", "Alert").links[0]
-	return cellPlaceholder.ReplaceAllStringFunc(link[strings.Index(link, "/d/"):], func(placeholder string) string {
-		m := cellPlaceholder.FindStringSubmatch(placeholder)
-		style := styleOf(p, "", m[1])
-		text := style.format(row[m[1]]) // Grafana inserts the displayed text
-		if m[2] != "" {
-			return url.QueryEscape(text)
-		}
-		return text
+	board := b.dashboard(t, "bot-overview")
+	p := &board.Panels[slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == title })]
+	s := renderer{t: t, board: board}
+	table := s.tableOf(p, func(expr string) prom.Vector {
+		return instantQuery(t, b.api, dashboards.View{Range: oneDay, Step: time.Hour, End: b.now}.Fill(expr), b.now)
 	})
+	rows := slices.DeleteFunc(table.rows, func(row map[string]any) bool {
+		return row["Alert"] != string(alert.Labels["alertname"]) || row["Bot"] != string(alert.Labels["bot"])
+	})
+	require.Len(t, rows, 1, "%s must have one row for an incident, however many rules fire", title)
+	link := s.resolveLink(p, styleOf(p, "", "Alert").links[0], "Alert", rows[0])
+	return link[strings.Index(link, "/d/"):]
 }
 
-// line is a series in a chart, with its last value.
+// instantQuery sends Prometheus an instant query.
+func instantQuery(t *testing.T, api v1.API, expr string, at time.Time) (found prom.Vector) {
+	t.Helper()
+	result, _, _, err := api.Query(t.Context(), expr, at)
+	require.NoError(t, err, expr)
+	for _, sample := range result.(model.Vector) {
+		found = append(found, prom.Sample{Metric: labelsOfMetric(sample.Metric), F: float64(sample.Value)})
+	}
+	return found
+}
+
+func labelsOfMetric(m model.Metric) labels.Labels {
+	set := labels.NewBuilder(labels.EmptyLabels())
+	for name, value := range m {
+		set.Set(string(name), string(value))
+	}
+	return set.Labels()
+}
+
+// line is a series in a chart, with its first and last value.
 type line struct {
-	name string
-	last float64
+	name        string
+	first, last float64
 }
 
-// requireProblemVisible opens a link and checks the alert's charts on the first screen.
-func (b browser) requireProblemVisible(t *testing.T, address string, i incident, rule *rules.Alert, alert v1.Alert) {
+// requireProblemVisible opens a link and checks the alert's chart on the first screen.
+func (b browser) requireProblemVisible(t *testing.T, address string, i incident, rule *rules.Alert) {
 	t.Helper()
 	link, err := url.Parse(address)
 	require.NoError(t, err)
@@ -334,66 +324,71 @@ func (b browser) requireProblemVisible(t *testing.T, address string, i incident,
 	}
 	require.LessOrEqual(t, length, max(3*time.Hour, 10*i.length), "the incident is too small a part of the time range in %s", address)
 
-	reported, err := strconv.ParseFloat(alert.Value, 64)
-	require.NoError(t, err)
-	isReported := func(l line) bool { return math.Abs(l.last-reported) <= 0.05*math.Abs(reported) }
-	isValue, isThreshold := regexp.MustCompile(i.value), regexp.MustCompile(cmp.Or(i.threshold, "threshold"))
-	seen := map[string][]line{}
-	for at := range d.Panels {
-		p := &d.Panels[at]
-		if p.Type != "timeseries" || p.GridPos.Y+p.GridPos.H > firstScreen || !slices.Contains(p.Alerts, rule.Key) {
-			continue
-		}
-		lines := b.lastPoints(t, d, p, parameters, length)
-		seen[*p.Title] = lines
-		for _, value := range lines {
-			for _, threshold := range lines {
-				crossed := value.last > threshold.last && !i.below || value.last < threshold.last && i.below
-				if crossed && isThreshold.MatchString(threshold.name) && isValue.MatchString(value.name) && !isThreshold.MatchString(value.name) &&
-					(i.derived || isReported(value) || isReported(threshold)) {
-					return
-				}
-			}
-		}
-	}
-	t.Fatalf("no chart on the first screen of %s ends with the alert's value %.4g beyond a threshold; the alert's charts there end with %v",
-		address, reported, seen)
-}
-
-// lastPoints returns the lines that reach a chart's last step, including its fixed threshold.
-func (b browser) lastPoints(t *testing.T, d dashboards.Dashboard, p *dashboards.Panel, parameters url.Values, length time.Duration) []line {
-	t.Helper()
-	var selected []string
+	selected := map[string]string{}
 	for _, v := range d.Classic.Templating.List {
 		if value := parameters.Get("var-" + v.Name); value != "" && value != "All" {
-			selected = append(selected, "$"+v.Name, value)
+			selected[v.Name] = value
 		}
 	}
+	var lines []line
+	for at := range d.Panels {
+		p := &d.Panels[at]
+		if p.Type == "timeseries" && p.GridPos.Y+p.GridPos.H <= firstScreen && slices.Contains(p.Alerts, rule.Key) {
+			lines = append(lines, b.lines(t, p, selected, length)...)
+		}
+	}
+	require.True(t, i.shownBy(lines), "the first screen of %s does not show the incident; the alert's chart has the lines %v", address, lines)
+}
+
+// shownBy reports whether the incident's line ends beyond its reference.
+func (i incident) shownBy(lines []line) bool {
+	margin := 1.0
+	if i.reference == ownStart || strings.Contains(i.reference, lastWeekLine) {
+		margin = 1.1 // two measured values always differ a little
+	}
+	beyond := func(value, reference float64) bool {
+		if i.below {
+			return margin*value < reference
+		}
+		return value > margin*reference
+	}
+	lines = append(lines, line{name: zeroLine})
+	for _, value := range lines {
+		if value.name != i.value {
+			continue
+		}
+		if i.reference == ownStart {
+			return beyond(value.last, value.first)
+		}
+		return slices.ContainsFunc(lines, func(l line) bool { return l.name == i.reference && beyond(value.last, l.last) })
+	}
+	return false
+}
+
+// lines returns the lines that reach a chart's last step, including its fixed threshold.
+func (b browser) lines(t *testing.T, p *dashboards.Panel, selected map[string]string, length time.Duration) []line {
+	t.Helper()
 	shown, err := p.View(length, b.now)
 	require.NoError(t, err)
 	first, last := shown.Points()
 	var lines []line
 	for _, q := range p.Queries() {
-		expr := shown.Fill(strings.NewReplacer(selected...).Replace(q.Expr))
+		expr := selectValues(shown, q.Expr, selected)
 		result, _, _, err := b.api.QueryRange(t.Context(), expr, v1.Range{Start: first, End: last, Step: shown.Step})
 		require.NoError(t, err, expr)
 		for _, s := range result.(model.Matrix) {
+			l := line{name: strings.ReplaceAll(fillLegend(*q.LegendFormat, labelsOfMetric(s.Metric)), "${compare:text}", lastWeekLine)}
+			if point := s.Values[0]; point.Timestamp.Time().Equal(first) {
+				l.first = float64(point.Value)
+			}
 			if point := s.Values[len(s.Values)-1]; point.Timestamp.Time().Equal(last) {
-				set := labels.NewBuilder(labels.EmptyLabels())
-				for name, value := range s.Metric {
-					set.Set(string(name), string(value))
-				}
-				lines = append(lines, line{fillLegend(*q.LegendFormat, set.Labels()), float64(point.Value)})
+				l.last = float64(point.Value)
+				lines = append(lines, l)
 			}
 		}
 	}
 	if style := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig).ThresholdsStyle; style != nil && style.Mode != common.GraphThresholdsStyleModeOff {
-		lines = append(lines, line{"threshold", *p.FieldConfig.Defaults.Thresholds.Steps[1].Value})
-	}
-	if *p.FieldConfig.Defaults.Unit == "suffix:min" { // alerts report durations in seconds
-		for i := range lines {
-			lines[i].last *= 60
-		}
+		lines = append(lines, line{name: thresholdLine, last: *p.FieldConfig.Defaults.Thresholds.Steps[1].Value})
 	}
 	return lines
 }

@@ -4,9 +4,9 @@ import (
 	"cmp"
 	"encoding/json"
 	"fmt"
+	"maps"
 	"math"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/bargauge"
@@ -48,7 +48,11 @@ func (s *renderer) tableOf(p *dashboards.Panel, query func(expr string) prom.Vec
 		for _, found := range query(q.Expr) {
 			line := map[string]any{"Time": "now", value: found.F}
 			found.Metric.Range(func(l labels.Label) { line[l.Name] = l.Value })
+			if q.Format == nil { // a series becomes a column with the name of its legend
+				line = map[string]any{"Time": "now", fillLegend(*q.LegendFormat, found.Metric): found.F}
+			}
 			g.rows = append(g.rows, line)
+			g.columns = append(g.columns, slices.Sorted(maps.Keys(line))...)
 		}
 		if len(g.rows) > 0 { // Grafana drops empty results
 			results = append(results, g)
@@ -61,6 +65,9 @@ func (s *renderer) tableOf(p *dashboards.Panel, query func(expr string) prom.Vec
 		require.NoError(s.t, err)
 		require.NoError(s.t, json.Unmarshal(text, &o), "%s", text)
 		g.transform(tr.Id, o)
+	}
+	if p.Type != "table" { // other panels show only numbers
+		g.columns = slices.DeleteFunc(g.columns, func(c string) bool { return c == "Time" })
 	}
 	if o, ok := p.Options.(*table.Options); ok {
 		for _, by := range slices.Backward(o.SortBy) {
@@ -118,6 +125,11 @@ func (s *renderer) writeGrid(p *dashboards.Panel, g grid) {
 // columns, so a row without labels joins every other row.
 func mergeResults(results []grid) (g grid) {
 	for _, r := range results {
+		for _, c := range r.columns {
+			if !slices.Contains(g.columns, c) {
+				g.columns = append(g.columns, c)
+			}
+		}
 		for _, line := range r.rows {
 			found := false
 			for _, existing := range g.rows {
@@ -158,17 +170,12 @@ func keyOf(line map[string]any) string {
 type transformation struct {
 	Alias  string
 	Binary struct{ Left, Operator, Right string }
-	Reduce struct {
-		Include []string
-		Reducer string
-	}
 	Fields json.RawMessage
 	Sort   []struct {
 		Field string
 		Desc  bool
 	}
-	Include                           struct{ Names []string }
-	Filters                           []struct{ FieldName string }
+	ExcludeByName                     map[string]bool
 	IndexByName                       map[string]int
 	RenameByName                      map[string]string
 	RowField, ColumnField, ValueField string
@@ -182,21 +189,17 @@ func (g *grid) transform(id string, o transformation) {
 				line[o.Alias] = v
 			}
 		}
+		if slices.Contains(g.columns, o.Binary.Left) && slices.Contains(g.columns, o.Binary.Right) {
+			g.columns = append(g.columns, o.Alias)
+		}
 	case "sortBy":
 		g.sort(o.Sort[0].Field, o.Sort[0].Desc)
-	case "filterByValue":
-		g.rows = slices.DeleteFunc(g.rows, func(line map[string]any) bool { return line[o.Filters[0].FieldName] == nil })
-	case "reduce":
-		g.transpose()
 	case "groupBy":
 		g.group(o)
 	case "groupingToMatrix":
 		g.matrix(o)
-	case "filterFieldsByName":
-		g.columns = slices.DeleteFunc(o.Include.Names, func(name string) bool {
-			return name == "Time" || !slices.ContainsFunc(g.rows, func(line map[string]any) bool { return line[name] != nil })
-		})
 	case "organize":
+		g.columns = slices.DeleteFunc(g.columns, func(name string) bool { return o.ExcludeByName[name] })
 		slices.SortStableFunc(g.columns, func(a, b string) int { return cmp.Compare(o.IndexByName[a], o.IndexByName[b]) })
 		for i, name := range g.columns {
 			g.columns[i] = cmp.Or(o.RenameByName[name], name)
@@ -207,44 +210,16 @@ func (g *grid) transform(id string, o transformation) {
 	}
 }
 
-// transpose emulates the reduce transformation of a tile, which turns each column of the only row into
-// a row. It leaves out infinite values, as the tile's next transformation does.
-func (g *grid) transpose() {
-	var rows []map[string]any
-	for _, name := range g.columns {
-		if v := numberIn(g.rows[0], name); !math.IsNaN(v) && !math.IsInf(v, 0) {
-			rows = append(rows, map[string]any{"Field": name, "Max": v, "Count": 1.0})
-		}
-	}
-	g.columns, g.rows = []string{"Field", "Max", "Count"}, rows
-}
-
 func numberIn(line map[string]any, name string) float64 {
 	if v, ok := line[name].(float64); ok {
 		return v
 	}
-	v, err := strconv.ParseFloat(name, 64)
-	if err != nil {
-		return math.NaN()
-	}
-	return v
+	return math.NaN()
 }
 
 func (o *transformation) calculated(line map[string]any) float64 {
 	a, b := numberIn(line, o.Binary.Left), numberIn(line, o.Binary.Right)
-	v := map[string]float64{"+": a + b, "-": a - b, "*": a * b, "/": a / b, "": math.NaN()}[o.Binary.Operator]
-	if o.Reduce.Reducer == "sum" {
-		v = 0
-	}
-	for _, name := range o.Reduce.Include {
-		switch w := numberIn(line, name); {
-		case o.Reduce.Reducer == "sum" && !math.IsNaN(w):
-			v += w
-		case math.IsNaN(v), o.Reduce.Reducer == "min" && w < v, o.Reduce.Reducer == "max" && w > v:
-			v = w
-		}
-	}
-	return v
+	return map[string]float64{"+": a + b, "-": a - b, "*": a * b, "/": a / b}[o.Binary.Operator]
 }
 
 // sort sorts the rows by a column and puts rows without a value last.
@@ -291,14 +266,8 @@ func (g *grid) group(o transformation) {
 				continue
 			}
 			to, v := name+" ("+f.Aggregations[0]+")", line[name]
-			if into[to] != nil && v != nil {
-				v = map[string]func() any{
-					"sum":          func() any { return into[to].(float64) + v.(float64) },
-					"min":          func() any { return min(into[to].(float64), v.(float64)) },
-					"max":          func() any { return max(into[to].(float64), v.(float64)) },
-					"first":        func() any { return into[to] },
-					"uniqueValues": func() any { return fmt.Sprint(into[to], ", ", v) },
-				}[f.Aggregations[0]]()
+			if sum, ok := into[to].(float64); ok { // the only aggregation that our panels use
+				v = sum + v.(float64)
 			}
 			into[to] = v
 		}

@@ -8,6 +8,7 @@ import (
 	"net/url"
 	"regexp"
 	"slices"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -35,7 +36,6 @@ type renderer struct {
 	board dashboards.Dashboard
 	past  promtest.History
 	end   time.Time
-	all   []string // each dashboard variable's name, followed by the value that "All" expands to
 }
 
 // renderDashboard writes a dashboard's variables, annotations and panels. If an identical panel was
@@ -89,9 +89,23 @@ func writeOnce(out io.Writer, title string, part fmt.Stringer, seen map[string]b
 func (s *renderer) query(expr string) prom.Vector {
 	s.t.Helper()
 	at := lastCompleteStep(expr, s.end)
-	expr = view.Fill(strings.NewReplacer(s.all...).Replace(expr))
+	expr = view.Fill(expr)
 	require.Empty(s.t, promtest.History{}.At(s.t, expr, s.end), "the query returns a result without any data")
 	return s.past.At(s.t, expr, at)
+}
+
+// selectValues expands a query's variables as Grafana does by default. The map holds the selected value
+// of some variables, and the others are set to "All".
+func selectValues(v dashboards.View, expr string, selected map[string]string) string {
+	// Grafana does not expand variables within a value, so the values are inserted last.
+	var values []string
+	for name, value := range selected {
+		raw, quoted := "\x00raw "+name+"\x00", "\x00quoted "+name+"\x00"
+		expr = strings.NewReplacer("${"+name+":regex}", raw, "$"+name, quoted).Replace(expr)
+		escaped := regexp.QuoteMeta(value)
+		values = append(values, raw, escaped, quoted, strings.ReplaceAll(escaped, `\`, `\\`))
+	}
+	return strings.NewReplacer(values...).Replace(v.Fill(expr))
 }
 
 // lastCompleteStep returns the time at which a query covers the data up to end.
@@ -102,10 +116,7 @@ func lastCompleteStep(expr string, end time.Time) time.Time {
 	return end
 }
 
-var (
-	labelValues = regexp.MustCompile(`^label_values\((.+), (\w+)\)$`)
-	queryResult = regexp.MustCompile(`^query_result\((.+)\)$`)
-)
+var labelValues = regexp.MustCompile(`^label_values\((.+), (\w+)\)$`)
 
 // variable writes a variable's options and its default selection.
 func (s *renderer) variable(v *dashboard.VariableModel) {
@@ -114,10 +125,6 @@ func (s *renderer) variable(v *dashboard.VariableModel) {
 	if m := labelValues.FindStringSubmatch(query); m != nil {
 		for _, found := range s.query("group by (" + m[2] + ") (last_over_time(" + m[1] + "[$__range]))") {
 			values = append(values, found.Metric.Get(m[2]))
-		}
-	} else if m := queryResult.FindStringSubmatch(query); m != nil {
-		for _, found := range s.query(m[1]) {
-			values = append(values, regexp.MustCompile(strings.Trim(*v.Regex, "/")).FindStringSubmatch(found.Metric.String())[1])
 		}
 	} else {
 		values = append(values, query)
@@ -134,11 +141,6 @@ func (s *renderer) variable(v *dashboard.VariableModel) {
 		name = "hidden: " + name
 	}
 	fmt.Fprintf(s.out, "%s: %s of %s\n", name, chosen, strings.Join(values, ", "))
-	if v.AllValue != nil {
-		s.all = append(s.all, "$"+v.Name, *v.AllValue)
-	} else if v.Multi != nil {
-		s.all = append(s.all, "$"+v.Name, strings.Join(values, "|"))
-	}
 }
 
 func (s *renderer) panel(p *dashboards.Panel) {
@@ -150,7 +152,7 @@ func (s *renderer) panel(p *dashboards.Panel) {
 		}
 	}
 	fmt.Fprintf(s.out, ": %s%s%s\n", kind, panelStyle.scale(), panelStyle.limits())
-	if len(p.Transformations) > 0 && p.Transformations[0].Id != "joinByField" { // a join only serves to order the series
+	if len(p.Transformations) > 0 {
 		s.table(p)
 	} else {
 		for _, q := range p.Queries() {
@@ -261,6 +263,9 @@ func grafanaRegexp(text string) *regexp.Regexp {
 func (l *fieldStyle) format(v any) string {
 	number, ok := v.(float64)
 	text := fmt.Sprint(v)
+	if digits, err := strconv.ParseFloat(text, 64); err == nil && l.unit != "string" { // Grafana also formats a text that looks like a number
+		number, ok = digits, true
+	}
 	if none := v == nil || math.IsNaN(number); none || ok {
 		text = l.formatNumber(number)
 		for _, m := range l.mappings {
@@ -283,19 +288,13 @@ func (l *fieldStyle) format(v any) string {
 				return text + " " + *o.Result.Text + " " + colorOf(o.Result)
 			}
 		case m.RegexMap != nil && !ok:
-			// Grafana's pattern uses a lookahead to find the end of an acronym, which Go's regexp
-			// package lacks. Emulate it by inserting a NUL after each acronym and matching a word
-			// boundary.
-			o := m.RegexMap.Options
-			if re, marked := grafanaRegexp(strings.ReplaceAll(o.Pattern, "(?![a-z])", `\b`)), capitals.ReplaceAllString(text, "$1\x00$2"); re.MatchString(marked) {
-				return strings.TrimSpace(strings.ReplaceAll(re.ReplaceAllString(marked, *o.Result.Text), "\x00", ""))
+			if o := m.RegexMap.Options; grafanaRegexp(o.Pattern).MatchString(text) {
+				return *o.Result.Text
 			}
 		}
 	}
 	return text
 }
-
-var capitals = regexp.MustCompile(`([A-Z])([A-Z][a-z])`)
 
 func colorOf(r dashboard.ValueMappingResult) string {
 	if r.Color == nil {
@@ -306,7 +305,7 @@ func colorOf(r dashboard.ValueMappingResult) string {
 
 // formatNumber formats a number with its unit.
 func (l *fieldStyle) formatNumber(v float64) string {
-	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "").Replace(l.unit), "suffix:")
+	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "", "percent", "%").Replace(l.unit), "suffix:")
 	switch {
 	case l.unit == "s" || l.unit == "dtdurations":
 		return report.FormatValue(collectors.UnitSeconds, v)
@@ -345,7 +344,7 @@ func (l *fieldStyle) limits() string {
 	return " (" + strings.Join(list, ", ") + ")"
 }
 
-var rowPlaceholder = regexp.MustCompile(`\$\{__(?:data\.fields\.(\w+)(:percentencode)?|value\.raw)\}`)
+var rowPlaceholder = regexp.MustCompile(`\$\{__(?:data\.fields\.(\w+)|value\.raw)(:percentencode)?\}`)
 
 // resolveLink returns the URL that a column's link has in the given row.
 func (s *renderer) resolveLink(p *dashboards.Panel, link, column string, line map[string]any) string {
@@ -355,9 +354,12 @@ func (s *renderer) resolveLink(p *dashboards.Panel, link, column string, line ma
 		if m[1] != "" { // Grafana inserts a field's displayed text
 			style := styleOf(p, "", m[1])
 			value = style.format(line[m[1]])
+			if line[m[1]] == nil { // the column is missing, or its cell is empty
+				value = ""
+			}
 		}
 		if m[2] != "" {
-			value = url.PathEscape(value)
+			value = strings.ReplaceAll(url.QueryEscape(value), "+", "%20")
 		}
 		return value
 	})

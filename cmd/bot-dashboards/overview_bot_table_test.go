@@ -37,7 +37,7 @@ func botTableRows(t *testing.T, past promtest.History) (rows []botRow, text stri
 	require.NoError(t, err)
 	board := all[slices.IndexFunc(all, func(d dashboards.Dashboard) bool { return d.UID == "bot-overview" })]
 	s := renderer{t: t, out: &strings.Builder{}, board: board, past: past, end: botTableEnd}
-	i := slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == "Bots and channels in the last hour, worst first" })
+	i := slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == "Bots and channels in the last hour" })
 	s.table(&board.Panels[i])
 	text = palette.Replace(s.out.String())
 	var headings []string
@@ -76,7 +76,7 @@ type botCounters map[string]hourlyCounts
 const (
 	userMessages, botMessages = "bot_messages_total sender user", "bot_messages_total sender bot"
 	fallbacks, chatsStarted   = "bot_fallbacks_total", "bot_chats_started_total initiator user"
-	waitCount, waitSum        = "bot_handover_wait_seconds_count", "bot_handover_wait_seconds_sum"
+	waitCount, waitBucket     = "bot_handover_wait_seconds_count", "bot_handover_wait_seconds_bucket le "
 )
 
 // history returns 9 days of series for one bot and channel.
@@ -105,69 +105,53 @@ func (c botCounters) history(bot, channel string) (past promtest.History) {
 	return past
 }
 
-func TestBotTableRanksTheCurrentIncidentFirstAmongFortyBots(t *testing.T) {
-	past := botCounters{botMessages: steadily(75), fallbacks: {6, 6, 46}}.history("hr-assistant", "web")
-	past = append(past, botCounters{botMessages: steadily(4), fallbacks: {3.6, 3.6, 0}}.history("bad-yesterday", "web")...)
-	past = append(past, botCounters{botMessages: steadily(40), fallbacks: {3, 3, 10}}.history("slightly-bad", "web")...)
-	past = append(past, botCounters{botMessages: steadily(4), fallbacks: {2, 2, 0}}.history("also-bad-yesterday", "web")...)
-	for i := range 36 {
-		n := float64(5 * (i + 1))
-		past = append(past, botCounters{botMessages: steadily(n), fallbacks: steadily(0.15 * n)}.history(fmt.Sprint("calm-", i), "web")...)
+// firing returns the series of an alert that fires at the end of the history.
+func firing(name, bot, channel string) prom.Series {
+	return prom.Series{Floats: []prom.FPoint{{T: botTableEnd.UnixMilli(), F: 1}}, Metric: labels.FromStrings(
+		model.MetricNameLabel, "ALERTS", "alertstate", "firing", "alertname", name, "bot", bot, "channel", channel).WithoutEmpty()}
+}
+
+func TestBotTableRanksAlertsFirstAndThenTraffic(t *testing.T) {
+	past := botCounters{userMessages: steadily(4), botMessages: steadily(75), fallbacks: {6, 6, 46}}.history("hr-assistant", "web")
+	past = append(past, botCounters{userMessages: {24, 24, 0}}.history("stopped", "web")...)
+	for i := range 38 {
+		past = append(past, botCounters{userMessages: steadily(float64(5 * (i + 1)))}.history(fmt.Sprint("calm-", i), "web")...)
 	}
+	past = append(past, firing("BotFallbackRateHigh", "hr-assistant", "web"), firing("BotCSATLow", "hr-assistant", "web"),
+		firing("BotTrafficStopped", "stopped", "web"), firing("BotBudgetExceeded", "retired", ""), firing("BotExporterLagging", "", ""))
+
 	rows, text := botTableRows(t, past)
-	assert.Equal(t, []string{"hr-assistant", "slightly-bad", "bad-yesterday", "also-bad-yesterday"}, cellsOf(rows[:4], "Bot"))
-	assert.Equal(t, []string{"61.3 %", "25.0 %", "86% (24 h)"}, cellsOf(rows[:3], "Fallback rate"))
-	assert.Contains(t, text, "Fallback rate (text, red from 20.0 %)")
+	assert.Equal(t, []string{"hr-assistant", "stopped", "calm-37", "calm-36"}, cellsOf(rows[:4], "Bot"))
+	assert.Equal(t, []string{"2", "1", "0"}, cellsOf(rows[:3], "Alerts"))
+	assert.Equal(t, []string{"4", "0", "190"}, cellsOf(rows[:3], "User messages"))
+	assert.Contains(t, text, "Fallback rate (text, orange from 16.0 %, red from 20.0 %)")
 	assert.Contains(t, text, "40 rows in total")
 	assert.Contains(t, text, "/d/bot-chats?from=now-3h&to=now&${datasource:queryparam}&${job:queryparam}&var-bot=hr-assistant")
 }
 
-func TestBotTableUsesTheLastHourIfItIsInformativeAndMarksDailyValues(t *testing.T) {
+func TestBotTableShowsWhatTheAlertsTest(t *testing.T) {
+	// waits returns a histogram in which 60% of the waits take a minute, and the others up to 10 minutes.
+	// Their average can be below the alert's threshold of 5 minutes while their p75 is above it.
+	waits := func(n float64) botCounters {
+		return botCounters{waitCount: steadily(n), waitBucket + "60": steadily(0.6 * n), waitBucket + "300": steadily(0.6 * n),
+			waitBucket + "600": steadily(n), waitBucket + "+Inf": steadily(n)}
+	}
 	for name, c := range map[string]struct {
 		counters     botCounters
 		column, want string
 	}{
-		"large sample":             {botCounters{botMessages: steadily(40), fallbacks: {20, 20, 2}}, "Fallback rate", "5.0 %"},
+		"only the last hour":       {botCounters{botMessages: steadily(100), fallbacks: {50, 50, 6}}, "Fallback rate", "6.0 %"},
 		"small but clearly high":   {botCounters{botMessages: steadily(10), fallbacks: {1, 1, 6}}, "Fallback rate", "60.0 %"},
-		"small and maybe high":     {botCounters{botMessages: steadily(10), fallbacks: {1, 1, 3}}, "Fallback rate", "11% (24 h)"},
-		"two of two":               {botCounters{botMessages: steadily(2), fallbacks: {0, 0, 2}}, "Fallback rate", "4% (24 h)"},
-		"none in a day":            {botCounters{botMessages: steadily(10), fallbacks: {1, 0, 0}}, "Fallback rate", "0% (24 h)"},
-		"all in a day":             {botCounters{botMessages: steadily(2), fallbacks: steadily(2)}, "Fallback rate", "100% (24 h)"},
-		"none in a large sample":   {botCounters{botMessages: steadily(50), fallbacks: {1, 0, 0}}, "Fallback rate", "0.0 %"},
-		"small daily sample":       {botCounters{botMessages: steadily(1), fallbacks: steadily(0.1)}, "Fallback rate", "low volume gray"},
-		"fallbacks never reported": {botCounters{botMessages: steadily(500), fallbacks: steadily(0)}, "Fallback rate", "not reported gray"},
-		"hourly wait":              {botCounters{waitCount: steadily(40), waitSum: {6000, 6000, 200}}, "Handover wait", "5s"},
-		"few but very long waits":  {botCounters{waitCount: steadily(6), waitSum: {600, 600, 5400}}, "Handover wait", "15m0s"},
-		"daily wait":               {botCounters{waitCount: steadily(2), waitSum: steadily(260)}, "Handover wait", "2 min (24 h)"},
-		"long daily wait":          {botCounters{waitCount: steadily(2), waitSum: steadily(9000)}, "Handover wait", "≥ 1 hour (24 h)"},
-		"messages":                 {botCounters{userMessages: {9, 9, 240}}, "Messages/h", "240"},
-		"quiet hour":               {botCounters{userMessages: {1, 1, 0}}, "Messages/h", "0"},
-		"stopped for an hour":      {botCounters{userMessages: {24, 24, 0}}, "Messages/h", "stopped"},
-		"stopped for a day":        {botCounters{userMessages: {1, 0, 0}}, "Messages/h", "stopped (24 h)"},
+		"small and maybe high":     {botCounters{botMessages: steadily(10), fallbacks: {1, 1, 3}}, "Fallback rate", ""},
+		"fallbacks never reported": {botCounters{botMessages: steadily(500), fallbacks: steadily(0)}, "Fallback rate", ""},
+		"percentile of the waits":  {waits(24), "Handover wait, p75", "6m53s"},
+		"too few waits":            {waits(12), "Handover wait, p75", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rows, _ := botTableRows(t, c.counters.history("shop", "web"))
 			assert.Equal(t, []string{c.want}, cellsOf(rows, c.column))
 		})
 	}
-}
-
-func TestBotTableCountsAlertsOnExistingRowsAndRanksThemFirst(t *testing.T) {
-	past := slices.Concat(
-		botCounters{}.history("shop", "web"), botCounters{}.history("shop", "voice"), botCounters{}.history("idle", "web"),
-		botCounters{userMessages: {24, 24, 0}}.history("stopped", "web"),
-	)
-	for _, a := range [][3]string{
-		{"BotBudgetExceeded", "shop", ""}, {"BotCSATLow", "shop", "web"},
-		{"BotBudgetRunningOut", "", ""}, {"BotBudgetExceeded", "retired", ""},
-	} {
-		past = append(past, prom.Series{Floats: []prom.FPoint{{T: botTableEnd.UnixMilli(), F: 1}}, Metric: labels.FromStrings(
-			model.MetricNameLabel, "ALERTS", "alertstate", "firing", "alertname", a[0], "bot", a[1], "channel", a[2]).WithoutEmpty()})
-	}
-	rows, _ := botTableRows(t, past)
-	assert.Equal(t, []string{"shop", "shop", "stopped", "idle"}, cellsOf(rows, "Bot"))
-	assert.Equal(t, []string{"web", "voice", "web", "web"}, cellsOf(rows, "Channel"))
-	assert.Equal(t, []string{"2", "1", "–", "–"}, cellsOf(rows, "Alerts"))
 }
 
 // burstScenario describes two hours in which a user sends three messages in a row every minute.
@@ -221,16 +205,14 @@ func TestBotTableCountsABurstOfMessagesAsOneQuestion(t *testing.T) {
 		burstScenario
 		want string
 	}{
-		"one reply per burst":                {burstScenario{120, healthy, 0}, "0.0 %"},
-		"human agents reply":                 {burstScenario{120, inTurn("message.bot", "message.operator"), 0}, "0.0 %"},
-		"half of the bursts get no reply":    {burstScenario{120, halfAnswered, 0}, "50.8 %"},
-		"silent in new chats":                {burstScenario{120, repliesUntil(30), 0}, "no replies"},
-		"silent in the same chats":           {burstScenario{2, repliesUntil(30), 0}, "no replies"},
-		"recently silent in the same chats":  {burstScenario{2, repliesUntil(108), 0}, "no replies"},
-		"healthy before the upgrade":         {burstScenario{120, healthy, 120}, "–"},
-		"silent before the upgrade":          {burstScenario{2, repliesUntil(30), 120}, "no replies"},
-		"half answered just after upgrading": {burstScenario{120, halfAnswered, 90}, "–"},
-		"half answered after upgrading":      {burstScenario{120, halfAnswered, 50}, "50.8 %"},
+		"one reply per burst":             {burstScenario{120, healthy, 0}, "0.0 %"},
+		"human agents reply":              {burstScenario{120, inTurn("message.bot", "message.operator"), 0}, "0.0 %"},
+		"half of the bursts get no reply": {burstScenario{120, halfAnswered, 0}, "50.8 %"},
+		"silent in new chats":             {burstScenario{120, repliesUntil(30), 0}, "100.0 %"},
+		"no new questions":                {burstScenario{2, repliesUntil(30), 0}, "–"},
+		"before the upgrade":              {burstScenario{120, healthy, 120}, "–"},
+		"healthy just after upgrading":    {burstScenario{120, healthy, 90}, "0.0 %"},
+		"half answered after upgrading":   {burstScenario{120, halfAnswered, 50}, "50.8 %"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rows, _ := botTableRows(t, c.history(t))

@@ -103,8 +103,11 @@ func firingAlertSeries(end time.Time, bot string) (past promtest.History) {
 		{"BotExporterLagging", "warning", "exporter", "", "", 30 * time.Minute},
 	} {
 		for name, value := range map[string]float64{"ALERTS": 1, "ALERTS_FOR_STATE": float64(end.Add(-a.since).Unix())} {
-			s := prom.Series{Metric: labels.FromStrings(model.MetricNameLabel, name, "alertname", a.name, "alertstate", "firing", "severity", a.severity,
-				"job", "bot-exporter", "module", a.module, "bot", a.bot, "channel", a.channel)}
+			s := prom.Series{Metric: labels.FromStrings(model.MetricNameLabel, name, "alertname", a.name, "severity", a.severity,
+				"job", "bot-exporter", "module", a.module, "bot", a.bot, "channel", a.channel).WithoutEmpty()}
+			if name == "ALERTS" {
+				s.Metric = labels.NewBuilder(s.Metric).Set("alertstate", "firing").Labels()
+			}
 			for at := end.Add(-a.since); !at.After(end); at = at.Add(scrapeStep) {
 				s.Floats = append(s.Floats, prom.FPoint{T: at.UnixMilli(), F: value})
 			}
@@ -180,14 +183,14 @@ func assertVariablesSelectOneBot(t *testing.T, all []dashboards.Dashboard, whole
 		}
 	}
 	exact := func(seriesLabels labels.Labels, v float64) string { return fmt.Sprintf("%s %.9g", seriesLabels, v) }
-	choose, shown := strings.NewReplacer("$bot", "shop1", "$channel", "web"), 0
+	shown := 0
 	for _, d := range all {
 		for _, p := range d.Panels {
 			for _, q := range p.Queries() {
-				if text := choose.Replace(q.Expr); text != q.Expr {
-					at := lastCompleteStep(text, end)
+				if text := selectValues(view, q.Expr, map[string]string{"bot": "shop1", "channel": "web"}); text != view.Fill(q.Expr) {
+					at := lastCompleteStep(q.Expr, end)
 					want := alone.At(t, view.Fill(q.Expr), at)
-					assert.Equal(t, formatVector(want, exact), formatVector(whole.At(t, view.Fill(text), at), exact), "%s: %s: %s", d.Title, *p.Title, text)
+					assert.Equal(t, formatVector(want, exact), formatVector(whole.At(t, text, at), exact), "%s: %s: %s", d.Title, *p.Title, text)
 					shown += len(want)
 				}
 			}

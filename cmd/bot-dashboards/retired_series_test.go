@@ -1,9 +1,7 @@
 package main
 
 import (
-	"fmt"
 	"slices"
-	"strings"
 	"testing"
 	"time"
 
@@ -95,30 +93,4 @@ func valuesByLabels(result prom.Vector) map[string]float64 {
 		values[s.Metric.String()] = s.F
 	}
 	return values
-}
-
-// The most frequent error is "timeout". The old timeouts of a retired model must not be subtracted
-// from its new ones.
-func TestTopSevenIgnoreTheOldCountsOfRetiredSeries(t *testing.T) {
-	for name, samples := range map[string]string{"removed": "1790x100 stale", "returned": "1790x100 stale _x50 0+0x100"} {
-		t.Run(name, func(t *testing.T) {
-			var past promtest.History
-			load := func(model, errorType, samples string) {
-				past.Load(t, 2*time.Minute, fmt.Sprintf(`bot_llm_calls_total{model=%q,error=%q} %s`, model, errorType, samples))
-			}
-			load("old", "timeout", samples)
-			load("new", "timeout", "0+10x240")
-			for i := range 7 {
-				load("new", fmt.Sprint(500+i), fmt.Sprintf("0+%dx240", i+1))
-			}
-			board, _ := dashboardPanel(t, "bot-llm", "LLM errors over time")
-			s := renderer{t: t, out: &strings.Builder{}, board: board, past: past, end: time.Unix(0, 0).Add(8 * time.Hour)}
-			for i := range board.Classic.Templating.List {
-				if v := &board.Classic.Templating.List[i]; v.Name == "seven" {
-					s.variable(v)
-				}
-			}
-			assert.Equal(t, "hidden: seven: all of 501, 502, 503, 504, 505, 506, timeout\n", s.out.String())
-		})
-	}
 }

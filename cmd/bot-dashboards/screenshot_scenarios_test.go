@@ -109,11 +109,10 @@ func fortyBots() []scenarioBot {
 // providerOutage returns an edit that makes 29 of 30 LLM calls to the main provider fail. The outage
 // begins and ends the given times before the end of the scenario.
 func providerOutage(since, until time.Duration) func(time.Duration, event.Event) []event.Event {
-	calls := 0
 	return func(ago time.Duration, e event.Event) []event.Event {
 		during := ago <= since && ago >= until
 		if during && e.Kind == event.LLMCalled && e.Provider == "openai" {
-			if calls++; calls%30 != 0 {
+			if xxhash.Sum64String(e.ID)%30 != 0 {
 				e.Error, e.Tokens, e.HasCost, e.HasFirstChunk = "503", event.Tokens{}, false, false
 			}
 		}

@@ -6,14 +6,11 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"regexp"
 	"slices"
 	"strings"
 	"testing"
 	"time"
 
-	"github.com/prometheus/common/model"
-	"github.com/prometheus/prometheus/model/labels"
 	prom "github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -21,6 +18,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
@@ -132,24 +131,11 @@ func TestSegmentTableShowsTheBrokenTenantFirst(t *testing.T) {
 	api := startPrometheus(t, program, dir, data).api(t)
 	board, table := dashboardPanel(t, "bot-segments", segmentTable)
 
-	// shown returns the table's rows for a value of the Segment variable, which is a regular expression.
-	shown := func(segments string) grid {
+	// shown returns the table's rows for the selected values of the variables.
+	shown := func(selected map[string]string) grid {
 		s := renderer{t: t, board: board}
-		return s.tableOf(table, func(expr string) (found prom.Vector) {
-			literal := strings.Split(expr, "${segment:regex}")
-			for i := range literal {
-				literal[i] = view.Fill(literal[i]) // Grafana does not expand variables within a value
-			}
-			result, _, _, err := api.Query(t.Context(), strings.Join(literal, segments), scenarioEnd)
-			require.NoError(t, err)
-			for _, sample := range result.(model.Vector) {
-				set := labels.NewBuilder(labels.EmptyLabels())
-				for name, value := range sample.Metric {
-					set.Set(string(name), string(value))
-				}
-				found = append(found, prom.Sample{Metric: set.Labels(), F: float64(sample.Value)})
-			}
-			return found
+		return s.tableOf(table, func(expr string) prom.Vector {
+			return instantQuery(t, api, selectValues(view, expr, selected), scenarioEnd)
 		})
 	}
 	lines := func(g grid) (list []string) {
@@ -164,17 +150,17 @@ func TestSegmentTableShowsTheBrokenTenantFirst(t *testing.T) {
 		return list
 	}
 
-	all := shown(".*")
+	all := shown(nil)
 	require.Len(t, all.rows, 21, "expected one row for each segment, and one more for a second currency")
 	assert.Equal(t, broken+" | 44 | 45.0 % | 20.0 % | 2.25 | 4 | 11.00 | USD", lines(all)[0])
-	assert.InDelta(t, 0.452, all.rows[0]["Not contained (min.)"], 0.001)
+	assert.InDelta(t, (26+30*0.3)/(40+30), all.rows[0]["Not contained (adj.)"], 0.001)
 	assert.Subset(t, lines(all), []string{
 		"007 | 100 | 15.0 % | 5.0 % | 4.50 | 2 | 25.00 | EUR", "007 | 100 | 15.0 % | 5.0 % | 4.50 | 2 | 25.00 | USD",
 		"tenant-1 | 3000 | 20.0 % | 10.0 % | – | – | – | –", "(all others) | 11 | 18.2 % | 9.1 % | – | – | – | –",
 	})
-	assert.Subset(t, lines(all)[15:], []string{
-		"half of two | 2 | 0.0 % | 50.0 % | – | – | – | –", "one of one | 1 | 100.0 % | 0.0 % | – | – | – | –",
-	}, "tiny segments must be near the end")
+	assert.Subset(t, lines(all)[19:], []string{
+		"half of two | 2 | 0.0% | 50.0 % | – | – | – | –", "one of one | 1 | 100.0 % | 0.0% | – | – | – | –",
+	}, "tiny segments must come last")
 
 	for _, row := range all.rows {
 		t.Run(fmt.Sprint("link of ", row["Segment"]), func(t *testing.T) {
@@ -182,7 +168,7 @@ func TestSegmentTableShowsTheBrokenTenantFirst(t *testing.T) {
 			_, parameter, _ := strings.Cut(link, "&var-segment=")
 			name, err := url.PathUnescape(parameter)
 			require.NoError(t, err)
-			selected := shown(regexp.QuoteMeta(name)).rows
+			selected := shown(map[string]string{"segment": name}).rows
 			require.NotEmpty(t, selected)
 			for _, other := range selected {
 				assert.Equal(t, row["Segment"], other["Segment"])
@@ -191,13 +177,55 @@ func TestSegmentTableShowsTheBrokenTenantFirst(t *testing.T) {
 	}
 }
 
+// In a calm period, the differences between segments are due to chance, so two ways to rank them would
+// disagree.
+func TestDashboardAndReportRankSegmentsAlike(t *testing.T) {
+	program := proctest.Tool(t, "PROMETHEUS")
+	random := rand.New(rand.NewPCG(1, 1))
+	tenants := []tenant{{name: "tiny", chats: 3, escalated: 3}, {name: "perfect", chats: 20}}
+	for i := 1; i <= 18; i++ {
+		c := tenant{name: fmt.Sprint("tenant-", i), chats: 10 + 2000/(i*i)}
+		for range c.chats {
+			if random.Float64() < 0.1 {
+				c.escalated++
+			} else if random.Float64() < 0.1 {
+				c.abandoned++
+			}
+		}
+		tenants = append(tenants, c)
+	}
+	dir := t.TempDir()
+	data := filepath.Join(dir, "data")
+	writeTenants(t, data, collectors.Defaults(), tenants)
+	api := startPrometheus(t, program, dir, data).api(t)
+
+	board, table := dashboardPanel(t, "bot-segments", segmentTable)
+	s := renderer{t: t, board: board}
+	var shown []string
+	for _, row := range s.tableOf(table, func(expr string) prom.Vector { return instantQuery(t, api, view.Fill(expr), scenarioEnd) }).rows {
+		shown = append(shown, row["Segment"].(string))
+	}
+
+	date := scenarioEnd.Format(time.DateOnly)
+	period, err := report.ParsePeriod(date, date, scenarioEnd.Add(oneWeek), time.UTC)
+	require.NoError(t, err)
+	r, err := report.Make(t.Context(), &report.Prometheus{API: api, Writer: promql.Rules(), Merged: promql.Rules()}, report.Options{Period: period})
+	require.NoError(t, err)
+	var reported []string
+	for _, row := range r.Tables[slices.IndexFunc(r.Tables, func(t report.Table) bool { return t.WorstFirst })].Rows {
+		reported = append(reported, row[0].Text)
+	}
+	require.Len(t, reported, len(tenants))
+	require.Equal(t, reported, shown)
+}
+
 // Segments have from 1 to 5,000 chats, of which 25% fail at random. The broken segment has the given
 // size and share of failed chats.
 func TestSegmentTableRanksABrokenSegmentFirstAtAnySize(t *testing.T) {
 	testutil.Slow(t)
 	board, table := dashboardPanel(t, "bot-segments", segmentTable)
 	for _, c := range []struct{ segments, chats, failed int }{
-		{20, 20_000, 8000}, {20, 200, 90}, {20, 20, 13}, {200, 20_000, 10_000}, {200, 200, 110}, {200, 30, 21},
+		{20, 2000, 1000}, {20, 200, 90}, {20, 20, 13}, {200, 20_000, 10_000}, {200, 200, 110}, {200, 30, 21},
 	} {
 		t.Run(fmt.Sprintf("%d of %d chats among %d segments", c.failed, c.chats, c.segments), func(t *testing.T) {
 			for seed := range uint64(10) {

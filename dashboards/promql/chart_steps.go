@@ -4,13 +4,10 @@ import "strings"
 
 // Grafana rounds the end of a chart's time range down to a multiple of the step. A window that ended
 // at each point would therefore omit up to one step of the newest data, which is 30 minutes for a
-// range of a day and 12 hours for a month. Charts include that data in one of two ways:
-//
-//   - A window of one [Interval] starts at its point. The last window is still in progress, and
-//     holds the samples up to the latest scrape. The function increase does not extrapolate such a
-//     window to its full length, so the last count is the count so far.
-//   - Any other query describes a moment. [Expr.UpToEnd] evaluates its last point at the end of the
-//     time range.
+// range of a day and 12 hours for a month. A window of one [Interval] therefore starts at its point.
+// The last window is still in progress, and holds the samples up to the latest scrape. The function
+// increase does not extrapolate such a window to its full length, so the last count is the count so
+// far.
 //
 // PromQL allows one offset per selector, so a window in the comparison period still ends at its
 // point. [Expr.LooksBack] tells a panel to draw such a series before its points.
@@ -26,29 +23,9 @@ func (s Selector) modifier(w Window) string {
 	return s.offset
 }
 
-// readsSteps reports whether the query summarizes the samples of each step.
-func (e Expr) readsSteps() bool { return strings.Contains(e.text, "["+string(Interval)) }
-
 // LooksBack reports whether each point of the query summarizes the step before it.
-func (e Expr) LooksBack() bool { return e.readsSteps() && !strings.Contains(e.text, NextStep) }
-
-// UpToEnd makes the last point of a chart's query include the end of the time range. It returns a
-// query over windows of one [Interval] unchanged.
-func (e Expr) UpToEnd() Expr {
-	if e.err != nil || e.scalar || e.readsSteps() {
-		return e
-	}
-	return e.AtEndOr(e)
-}
-
-// AtEndOr returns a chart's query whose last point is e at the end of the time range, and whose other
-// points come from earlier. Prometheus evaluates e only once, so e can be exact and earlier a cheap
-// estimate.
-func (e Expr) AtEndOr(earlier Expr) Expr {
-	// The subquery moves the evaluation time of the whole expression, including functions such as
-	// time. Because of the @ modifier, it is evaluated only once per chart.
-	lastStep := Expr{text: "vector(time() + " + IntervalMillis + " / 1000) > " + End, prec: precCompare}
-	return e.subquery("last_over_time", "1s", "1s", " @ "+End).AndAny(lastStep).Or(earlier)
+func (e Expr) LooksBack() bool {
+	return strings.Contains(e.text, "["+string(Interval)) && !strings.Contains(e.text, NextStep)
 }
 
 // ChangeInStep returns how much a counter grew in each step of a chart. Unlike [Selector.Increase],

@@ -97,6 +97,15 @@ func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 // Top keeps the n series with the largest values.
 func (e Expr) Top(n int) Expr { return e.wrap(fmt.Sprintf("topk(%d, ", n), ")") }
 
+// Lowest keeps the series with the smallest value in each group.
+func (e Expr) Lowest(by ...metric.Label) Expr {
+	names := make([]string, len(by))
+	for i, l := range by {
+		names[i] = l.Name
+	}
+	return e.wrap("bottomk by ("+strings.Join(names, ", ")+") (1, ", ")")
+}
+
 // Func calls a function such as clamp_min with e and any further scalar arguments.
 func (e Expr) Func(function string, args ...float64) Expr {
 	end := ""
@@ -161,8 +170,12 @@ func (e Expr) WithLabel(l metric.Label, value string) Expr {
 	return e
 }
 
-// CopyLabel copies the value of one label to another.
-func (e Expr) CopyLabel(from, to metric.Label) Expr { return e.ReplaceLabel(from, to, "(.*)", "$1") }
+// JoinLabels sets a label to the values of two others, separated by a space.
+func (e Expr) JoinLabels(to, first, second metric.Label) Expr {
+	e = e.wrap("label_join(", fmt.Sprintf(`, %s, " ", %s, %s)`, quote(to.Name), quote(first.Name), quote(second.Name)))
+	e.labels = slices.Sorted(slices.Values(append(slices.Clone(e.labels), to.Name)))
+	return e
+}
 
 // ReplaceLabel wraps the expression in label_replace. If the pattern matches the entire value of
 // the source label, the destination label is set to the given text. The text may refer to capture

@@ -2,7 +2,6 @@ package promql
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -79,8 +78,9 @@ func (s Scope) zero(d *metric.Def, w Window, by []metric.Label) Expr {
 // withoutVariables returns the scope without its matchers for dashboard variables. Use it for one
 // operand of a binary operation if the variables already filter the other operand.
 func (s Scope) withoutVariables() Scope {
-	s.BotChannel, s.Filters, s.TextFilters = nil, nil, nil
-	s.Target = slices.DeleteFunc(slices.Clone(s.Target), func(m string) bool { return strings.Contains(m, `"$`) })
+	s.BotChannel = nil
+	s.Filters = nil
+	s.Target = slices.DeleteFunc(slices.Clone(s.Target), func(m string) bool { return m == Selected(Job) })
 	return s
 }
 

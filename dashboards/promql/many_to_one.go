@@ -1,16 +1,6 @@
 package promql
 
-import (
-	"strings"
-
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
-)
-
-// AddToEach adds each series of o to all series of e that match it. The labels of o must be a
-// subset of the labels of e. Series of e without a match are dropped.
-func (e Expr) AddToEach(o Expr) Expr {
-	return e.match("+ on ("+strings.Join(o.labels, ", ")+") group_left ()", o, precAdd, o.labels)
-}
+import "github.com/bot-exporter/bot-exporter/collectors/metric"
 
 // AddIgnoring returns e + o, where e has the label l and o does not. Each series of o is added to all
 // series of e that differ from it only in l.

@@ -26,7 +26,7 @@ func TestExpressionsRenderAsPromQL(t *testing.T) {
 		want string
 		is   Expr
 	}{
-		{`sum(bot_chats_open{job=~"$job",bot=~"$bot",channel=~"$channel"})`, d.Of(collectors.ChatsOpen).Now().Sum()},
+		{"sum(bot_chats_open{job=~\"$job\",bot=~`${bot:regex}`,channel=~`${channel:regex}`})", d.Of(collectors.ChatsOpen).Now().Sum()},
 		{`sum by (channel) (increase(bot_messages_total{sender="user"}[1d]))`, r.Of(collectors.Messages).Is(sender, "user").Increase(day).Sum(metric.Channel)},
 		{`increase(bot_messages_total{sender!~"user|bot"}[1d])`, r.Of(collectors.Messages).Not(sender, "user", "bot").Increase(day)},
 		{`sum(bot_events_lost_total{namespace="bots"})`, Rules(`namespace="bots"`).Of(collectors.EventsLost).Now().Sum()},

@@ -26,17 +26,13 @@ var (
 
 // Scope holds the matchers and options that apply to all queries built from it.
 type Scope struct {
-	Target     []string       // matchers for all metrics, such as `job=~"$job"`
+	Target     []string       // matchers for all metrics, such as namespace="bots"
 	BotChannel []string       // additional matchers for metrics with the labels bot and channel
 	Filters    []metric.Label // labels that are matched against the dashboard variable of the same name
 	Replicas   []string       // target labels in which replicas differ; if empty, all exporters are summed
 	Anchored   bool           // use anchored range selectors, which give whole numbers but need a Prometheus feature flag
 	MinCount   float64        // minimum denominator; a KPI ratio with a smaller one has no result
 	UserWindow string         // rolling window for unique users
-	// TextFilters is like Filters, but matches in a raw string literal. By default, Grafana does not
-	// escape the double quotes in a variable's value, so they would end an ordinary literal. A raw
-	// literal can hold every character except a backtick.
-	TextFilters []metric.Label
 	// HideUnknown omits the KPI values that would mislead a reader. These are the values of bots that
 	// do not report an optional KPI, and of earlier periods that the data covers only in part.
 	HideUnknown bool
@@ -50,10 +46,26 @@ type Scope struct {
 // dashboard's variables.
 func Dashboard(matchers ...string) Scope {
 	return Scope{
-		Target:      append(slices.Clone(matchers), `job=~"$job"`),
-		BotChannel:  []string{metric.Bot.Name + `=~"$bot"`, metric.Channel.Name + `=~"$channel"`},
+		Target:      append(slices.Clone(matchers), Selected(Job)),
+		BotChannel:  []string{Selected(metric.Bot), Selected(metric.Channel)},
 		HideUnknown: true,
 	}
+}
+
+// Selected returns the matcher for the values that the dashboard variable of a label selects.
+func Selected(l metric.Label) string { return selected(l, "") }
+
+// SelectedOrEmpty is like [Selected], but also matches the series without the label.
+func SelectedOrEmpty(l metric.Label) string { return selected(l, "|") }
+
+// selected puts the values that come from events in a raw string literal, because Grafana does not
+// escape double quotes by default. A raw literal can hold every character except a backtick. Target
+// labels come from Prometheus's own configuration, so they keep the usual, shorter form.
+func selected(l metric.Label, suffix string) string {
+	if l.Name == Job.Name || l.Name == Instance.Name {
+		return l.Name + `=~"$` + l.Name + suffix + `"`
+	}
+	return l.Name + "=~`${" + l.Name + ":regex}" + suffix + "`"
 }
 
 // Rules returns the scope for rules. It applies only the given matchers.
@@ -95,8 +107,6 @@ const (
 
 	Start = "${__from:date:seconds}" // the start of the selected time range
 	End   = "${__to:date:seconds}"   // the end of the selected time range
-
-	IntervalMillis = "$__interval_ms" // the length of a step in milliseconds
 )
 
 // For formats a duration with the largest unit that divides it, such as 5m, 1h or 7d. It truncates
@@ -151,12 +161,8 @@ func (s Selector) matchValues(l metric.Label, op string, values []string) Select
 	return s.match(l, op+"~", strings.Join(quoted, "|"))
 }
 
-// Like keeps series whose label matches a regular expression, which may contain a dashboard
-// variable.
+// Like keeps series whose label matches a regular expression.
 func (s Selector) Like(l metric.Label, regex string) Selector { return s.match(l, "=~", regex) }
-
-// NotLike keeps series whose label does not match a regular expression.
-func (s Selector) NotLike(l metric.Label, regex string) Selector { return s.match(l, "!~", regex) }
 
 func (s Selector) match(l metric.Label, op, value string) Selector {
 	if !slices.Contains(s.def.LabelNames(), l.Name) {
@@ -311,12 +317,7 @@ func (s Selector) series() string {
 	}
 	for _, l := range s.scope.Filters {
 		if slices.Contains(s.def.LabelNames(), l.Name) {
-			matchers = append(matchers, l.Name+`=~"$`+l.Name+`"`)
-		}
-	}
-	for _, l := range s.scope.TextFilters {
-		if slices.Contains(s.def.LabelNames(), l.Name) {
-			matchers = append(matchers, l.Name+"=~`${"+l.Name+":regex}`")
+			matchers = append(matchers, Selected(l))
 		}
 	}
 	matchers = append(matchers, s.matchers...)

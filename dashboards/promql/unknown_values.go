@@ -7,35 +7,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// NotReported is the value of [Scope.Unreported]. No KPI is negative.
-const NotReported = -1
-
-// Unreported returns a query with the value [NotReported] for each group in which no bot has ever
-// reported an optional KPI's signal. [Scope.KPI] has no result for these groups. See
-// [collectors.KPI.Optional].
-func (s Scope) Unreported(k collectors.KPI, by ...metric.Label) Expr {
-	silent := s.Series(k.Denominator.Series[0]).Now().Aggregate("group", by...)
-	reporting := s.signal(k).Now().Where(">", 0)
-	if slices.ContainsFunc(by, func(l metric.Label) bool { return l.Name == metric.Bot.Name }) {
-		return Number(NotReported).Mul(silent.Unless(reporting, metric.Bot))
-	}
-	return Number(NotReported).Mul(silent.UnlessAny(reporting))
-}
-
-// signal selects the counter that is 0 until a bot first reports an optional KPI's signal. It ignores
-// the channel variable, because a report on any channel shows that the bot's code sends the signal.
-func (s Scope) signal(k collectors.KPI) Selector {
-	s.BotChannel = s.BotChannel[:min(1, len(s.BotChannel))]
-	return s.Series(k.Numerator.Series[0])
-}
-
 // SampleSize returns a query for a KPI's denominator. If the KPI is optional, it includes only the
 // bots that had reported the signal by the end of the window. Other bots would dilute the ratio.
 func (s Scope) SampleSize(k collectors.KPI, w, ago Window, by ...metric.Label) Expr {
 	if !k.Optional || !s.HideUnknown {
 		return s.Count(k.Denominator, w, ago, by...)
 	}
-	all, signal := s.Series(k.Denominator.Series[0]), s.signal(k)
+	all := s.Series(k.Denominator.Series[0])
+	// A report on any channel shows that the bot's code sends the signal, so the variables do not apply.
+	signal := s.withoutVariables().Series(k.Numerator.Series[0])
 	if ago != "" {
 		all, signal = all.Ago(ago), signal.Ago(ago)
 	}

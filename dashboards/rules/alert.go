@@ -30,7 +30,7 @@ type Alert struct {
 	Labels     map[string]string
 
 	Expr   promql.Expr // the alert fires for each series in the result
-	Signal Signal      // the main comparison in Expr; has only a window unless dashboards chart the comparison
+	period Duration    // how far back the rule's value reaches
 
 	// The annotation texts are templates that can use $value and $labels.
 	Summary     string
@@ -42,9 +42,14 @@ type Alert struct {
 	// whole sentences, and Threshold completes the sentence "The alert fires if".
 	Meaning, Threshold string
 
-	expr    string
-	pending *Duration // replaces the setting "for"
+	expr      string
+	linkStart string    // template for the start of the dashboard link's time range; defaults to Range
+	pending   *Duration // replaces the setting "for"
 }
+
+// Range returns the time range that a link to the alert's dashboard opens. It covers two of the
+// rule's periods, so that a chart also shows the time before the problem began.
+func (a *Alert) Range() Duration { return max(IncidentRange, 2*a.period) }
 
 // Grouping labels for alerts and recording rules. KPIs are grouped by job, bot and channel, and
 // other metrics by job only.
@@ -105,7 +110,7 @@ func (sel selection) addAlert(a Alert) {
 	if a.Dashboard == nil {
 		a.Dashboard = by
 	}
-	a.Expr, a.Signal.rule = sel.withoutOverridden(a.Expr), sel
+	a.Expr = sel.withoutOverridden(a.Expr)
 	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
 		// Round percentages to two digits, because small samples do not support more.
 		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "$value | humanizePercentage", "$value | "+percentFormat)
@@ -134,6 +139,14 @@ func (sel selection) withoutOverridden(e promql.Expr) promql.Expr {
 type Limit struct {
 	At, Quantile, MinCount float64
 	Alerts                 []string
+	Overrides              []OverriddenLimit
+}
+
+// OverriddenLimit is the threshold that an override sets for some bots and channels.
+type OverriddenLimit struct {
+	Name     string   // the override's bot and channel
+	Matchers []string // select the bots and channels
+	At       float64
 }
 
 // Limits returns the alert thresholds by KPI name. It includes disabled alerts.
@@ -151,12 +164,15 @@ func buildAlerts(cfg Config) *builder {
 }
 
 // recordLimit stores the threshold that the current alert applies to a KPI, so that dashboards can
-// draw it. Thresholds from per-bot overrides are not stored. An alert without a fixed threshold
-// passes 0, which only links the alert to the KPI.
+// draw it. An alert without a fixed threshold passes 0, which only links the alert to the KPI.
 func (sel selection) recordLimit(k collectors.KPI, at, quantile, minCount float64) {
 	l := sel.limits[k.Name]
-	if sel.override == "" && at > 0 {
+	switch {
+	case at <= 0:
+	case sel.override == "":
 		l.At, l.Quantile, l.MinCount = at, quantile, minCount
+	case at != l.At:
+		l.Overrides = append(l.Overrides, OverriddenLimit{Name: sel.override, Matchers: sel.scope.BotChannel, At: at})
 	}
 	if !slices.Contains(l.Alerts, sel.spec.key) {
 		l.Alerts = append(l.Alerts, sel.spec.key)

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -43,6 +42,15 @@ func singleRule[S settings](key string, defaults S, fires func(selection, S) pro
 		if texts.Expr = fires(sel, s); len(texts.Expr.Defs()) > 0 {
 			sel.addAlert(texts)
 		}
+	})
+}
+
+// ruleOverPeriod is like singleRule, but its function also returns how far back the rule's value reaches.
+func ruleOverPeriod[S settings](key string, defaults S, form func(selection, S) (promql.Expr, Duration), texts Alert) alertSpec {
+	return alert(key, defaults, func(sel selection, s S) {
+		a := texts
+		a.Expr, a.period = form(sel, s)
+		sel.addAlert(a)
 	})
 }
 
@@ -143,16 +151,12 @@ type selection struct {
 	scope    promql.Scope
 	override string // the override's bot and channel, or empty
 	except   []*Override
-
-	by       []metric.Label // labels by which the metrics of bots are grouped
-	charting bool           // the queries are for a chart instead of a rule
-	sampling bool           // the queries may read only some samples of a long window
 }
 
 // addWithOverrides builds an alert's rules once with the general settings, and once for each
 // override that changes them.
 func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, S)) {
-	rest := selection{builder: b, spec: r, scope: b.scope, by: perBot}
+	rest := selection{builder: b, spec: r, scope: b.scope}
 	all := Settings[S](b.cfg.Alerts, r.key)
 	var own []func()
 	add := func(sel selection, where string, s S) {
@@ -169,7 +173,7 @@ func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, 
 		if !ok || reflect.DeepEqual(changed, all) {
 			continue
 		}
-		sel := selection{builder: b, spec: r, scope: b.scope, by: perBot, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
+		sel := selection{builder: b, spec: r, scope: b.scope, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
 		for _, earlier := range rest.except {
 			if o.overlaps(earlier) {
 				sel.except = append(sel.except, earlier)

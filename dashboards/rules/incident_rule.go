@@ -36,6 +36,14 @@ type incident struct {
 	cause   string // template that reports the likely cause
 }
 
+// lastingPeriod stands in for the window of an incident that has outlasted the alert's other rules.
+const lastingPeriod = 12 * hour
+
+// windowStartTemplate expands to the start of the time range that [Alert.Range] gives to a rule whose
+// window is in the template variable $window.
+var windowStartTemplate = `{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), ` + fmt.Sprint(IncidentRange.seconds()) +
+	`))" (parseDuration $window)) }}` + wholeResultTemplate + "{{ end }}"
+
 // valueQuery returns the query for an alert's value in a window. The scope selects the alert's subject.
 type valueQuery func(s promql.Scope, w, ago promql.Window) promql.Expr
 
@@ -69,12 +77,14 @@ func (sel selection) addIncidentRule(i incident) {
 	scope, labels := printfScope(sel.scope, i.by...), labelArguments(i.by)
 	value := "{{ . | first | value | " + i.format + " }}"
 	window := promql.Window(fmt.Sprintf("%%[%d]s", len(i.by)+1))
-	current := withQuery(firing(scope), labels) + `{{ $window := . | first | label "window" }}` +
-		withQuery(i.value(scope, window, ""), labels+" $window") + ": " + value + " in the last {{ $window }}{{ end }}{{ end }}"
+	withWindow := withQuery(firing(scope), labels) + `{{ $window := . | first | label "window" }}`
+	current := withWindow + withQuery(i.value(scope, window, ""), labels+" $window") + ": " + value +
+		" in the last {{ $window }}{{ end }}{{ end }}"
 	before := withQuery(i.value(scope, baselineWindow, day.window()), labels) + " In the previous week, the value was " + value + ".{{ end }}"
 
 	sel.addAlert(Alert{
 		Window: incidentWindow, Incident: true, pending: new(Duration(0)), Module: last.Module, Dashboard: last.Dashboard,
+		period: lastingPeriod, linkStart: withWindow + windowStartTemplate + "{{ else }}" + timeTemplate(-2*lastingPeriod) + "{{ end }}",
 		Expr:    firing(sel.scope).Aggregate("group", i.by...).Or(itself.Aggregate("group", i.by...).And(i.lasts)),
 		Summary: i.problem + current + ".", Description: i.meaning, Cause: before + i.cause, Meaning: i.meaning,
 		Threshold: "any other rule of this alert fires. It then keeps firing until " + i.until,

@@ -36,20 +36,18 @@ func kpiAlerts() []alertSpec {
 		// BotHandoverFell fires if far fewer users than expected ask for a human. The expected
 		// number is today's number of chats times the handover rate at the same time yesterday and
 		// last week.
-		chartedRule("BotHandoverFell", ShareDrop{
+		ruleOverPeriod("BotHandoverFell", ShareDrop{
 			Common: Common{Severity: warning, For: 15 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,
-		}, func(sel selection, s ShareDrop) (promql.Expr, Signal) {
+		}, func(sel selection, s ShareDrop) (promql.Expr, Duration) {
 			rate := collectors.ChatsHandoverRate
-			usual := func(sel selection, ago Duration) promql.Expr {
+			expected := func(ago Duration) promql.Expr {
 				return sel.ratio(rate, s.Window, ago).Mul(sel.count(rate.Denominator, s.Window, 0))
 			}
-			few := promql.Number(s.Factor)
-			signal := Signal{Unit: collectors.UnitCount, Value: "chats with a request, " + lastWindow(s.Window), window: s.Window}
-			signal.operands = func(sel selection) (promql.Expr, promql.Expr) {
-				return sel.count(rate.Numerator, s.Window, 0), few.Mul(usual(sel, day).Where(">=", s.MinCount))
-			}
-			e := sel.crossed(signal, "<").Unless(sel.count(rate.Numerator, s.Window, 0).Compare(">=", few.Mul(usual(sel, week))))
-			return sel.withMinCount(e, rate.Numerator, s.Window, day, s.MinCount), signal
+			factor := promql.Number(s.Factor)
+			requests := sel.count(rate.Numerator, s.Window, 0)
+			e := requests.Compare("<", factor.Mul(expected(day).Where(">=", s.MinCount)))
+			e = e.Unless(requests.Compare(">=", factor.Mul(expected(week))))
+			return sel.withMinCount(e, rate.Numerator, s.Window, day, s.MinCount), s.Window
 		}, Alert{
 			Summary: botChannelPrefix + "the number of chats with a handover request fell to {{ $value | printf \"%.0f\" }} " +
 				"in the last {window:words}, less than {factor:percent} of the expected number.",
@@ -78,19 +76,15 @@ func kpiAlerts() []alertSpec {
 		// alert therefore has two more conditions. First, there were several recent requests, and
 		// none was accepted. Second, agents are usually on duty now: they accepted requests earlier
 		// today, at this time yesterday, and at this time last week if that data exists.
-		chartedRule("BotHandoverWaitingNow", Age{
+		singleRule("BotHandoverWaitingNow", Age{
 			Common: Common{Severity: warning, For: 2 * minute}, Above: 10 * minute,
-		}, func(sel selection, s Age) (promql.Expr, Signal) {
+		}, func(sel selection, s Age) promql.Expr {
 			const w, few = 30 * minute, 5
 			accepted := collectors.All(collectors.HandoverWait)
-			signal := Signal{Unit: collectors.UnitSeconds, Limit: s.Above, Value: "longest wait"}
-			signal.operands = func(sel selection) (promql.Expr, promql.Expr) {
-				return sel.scope.Of(collectors.HandoverOldestRecentWait).Now().Max(sel.by...), promql.Number(s.Above.seconds())
-			}
-			e := sel.withMinCount(sel.crossed(signal, ">"), collectors.Takeovers.Numerator, w, 0, few).And(sel.count(accepted, w, 0).Where("==", 0)).
+			long := sel.scope.Of(collectors.HandoverOldestRecentWait).Now().Max(perBot...).Where(">", s.Above.seconds())
+			e := sel.withMinCount(long, collectors.Takeovers.Numerator, w, 0, few).And(sel.count(accepted, w, 0).Where("==", 0)).
 				And(sel.count(accepted, 6*hour, 0).Where(">", 0))
-			e = e.And(sel.minCountAround(accepted, w, day).Where(">=", few)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
-			return e, signal
+			return e.And(sel.minCountAround(accepted, w, day).Where(">=", few)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
 		}, Alert{
 			Window: "now",
 			Summary: botChannelPrefix + "a user has been waiting {{ $value | humanizeDuration }} for a human agent " +
@@ -168,13 +162,13 @@ func kpiAlerts() []alertSpec {
 		}.highOrUnusual),
 
 		// Satisfaction
-		chartedRule("BotCSATLow", Score{
+		ruleOverPeriod("BotCSATLow", Score{
 			Common: Common{Severity: warning, For: hour}, Window: week, Below: 3.5, MinCount: 50,
-		}, func(sel selection, s Score) (promql.Expr, Signal) {
+		}, func(sel selection, s Score) (promql.Expr, Duration) {
 			csat := collectors.AverageFirstScore
 			sel.recordLimit(collectors.AverageScore, s.Below, 0, s.MinCount)
-			signal := ratioSignal(csat, s.Window, fixedAt(s.Below))
-			return sel.withMinCount(sel.crossed(signal, "<"), csat.Denominator, s.Window, 0, s.MinCount), signal
+			low := sel.ratio(csat, s.Window, 0).Where("<", s.Below)
+			return sel.withMinCount(low, csat.Denominator, s.Window, 0, s.MinCount), s.Window
 		}, Alert{
 			Summary: botChannelPrefix + "the average CSAT rating is {{ $value | printf \"%.2f\" }} out of 5, below the " +
 				"threshold of {below}.",
@@ -187,13 +181,13 @@ func kpiAlerts() []alertSpec {
 		alert("BotCSATDropped", ScoreDrop{
 			Common: Common{Severity: warning, For: hour}, Adaptive: automatic, Window: week, Before: 2, Points: 0.4, MinCount: 200,
 		}, selection.csatDropped),
-		chartedRule("BotCSATResponseCollapsed", ResponseDrop{
+		ruleOverPeriod("BotCSATResponseCollapsed", ResponseDrop{
 			Common: Common{Severity: warning, For: hour}, Window: day, Before: week, Factor: 0.5, MinCount: 100,
-		}, func(sel selection, s ResponseDrop) (promql.Expr, Signal) {
+		}, func(sel selection, s ResponseDrop) (promql.Expr, Duration) {
 			rate := collectors.ResponseRate
 			sel.recordLimit(rate, 0, 0, 0)
-			signal := ratioSignal(rate, s.Window, func(sel selection) promql.Expr { return sel.scaledRatio(s.Factor, rate, s.Before, s.Window) })
-			return sel.withMinCountInBoth(sel.crossed(signal, "<"), rate, s.Window, s.Before, s.MinCount), signal
+			low := sel.ratio(rate, s.Window, 0).Compare("<", sel.scaledRatio(s.Factor, rate, s.Before, s.Window))
+			return sel.withMinCountInBoth(low, rate, s.Window, s.Before, s.MinCount), s.Window
 		}, Alert{
 			Summary: botChannelPrefix + "the survey response rate fell to {{ $value | humanizePercentage }}, which is less " +
 				"than {factor:percent} of its earlier value.",
@@ -282,19 +276,8 @@ func (sel selection) noAnswers(s NoAnswers) {
 		e := sel.count(collectors.MessagesOfUsers.Numerator, w, 0).Where(">=", minCount)
 		e = sel.withMinCount(e, collectors.Chats.Numerator, w, 0, newChats).
 			And(sel.count(answers, w, 0).Where("==", 0)).And(sel.count(answers, before, 0).Where(">", 0))
-		// The chart always compares the replies with the user messages of the shortest window. It adds
-		// the messages of a longer window only while none of them has a reply.
-		signal := Signal{Unit: collectors.UnitCount, window: w,
-			Value: "bot replies, " + lastWindow(s.Window), Reference: "user messages, " + lastWindow(w)}
-		signal.operands = func(sel selection) (promql.Expr, promql.Expr) {
-			messages := sel.count(collectors.MessagesOfUsers.Numerator, w, 0)
-			if w != s.Window {
-				messages = messages.Where(">=", minCount).And(sel.count(answers, w, 0).Where("==", 0))
-			}
-			return sel.count(answers, s.Window, 0), messages
-		}
 		sel.addAlert(Alert{
-			Window: w.String(), Module: "chats", Settings: s, Expr: e, Signal: signal,
+			Window: w.String(), Module: "chats", Settings: s, Expr: e, period: w,
 			Summary: botChannelPrefix + "no responses for " + w.amount() + ", although users sent {{ $value | printf \"%.0f\" }} messages.",
 			Description: fmt.Sprintf("In the last %s, users started new chats with %s, but the bot did not respond to any message. "+
 				"The threshold is %s user messages.", w.words(), botChannelText, formatNumber(minCount)),
@@ -326,7 +309,7 @@ func (sel selection) costHigh(s Spend) {
 		Or(promql.Number(0).Mul(calls).Add(promql.Number(parts)))
 	e := above(sel.count(cost, s.Window, week, in)).And(above(sel.count(cost, week, s.Window, in).Per(part)))
 	a := Alert{
-		Expr: e.And(calls.Where(">=", s.MinCount), perBot...), Signal: Signal{window: s.Window},
+		Expr: e.And(calls.Where(">=", s.MinCount), perBot...), period: s.Window,
 		Summary: botChannelPrefix + "LLM calls cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in the last " +
 			"{window:words}, more than {factor} times the usual cost.",
 		Description: "The threshold for " + botChannelText + " is {factor} times the usual cost, plus {above} " +

@@ -113,5 +113,8 @@ func withLabelTemplates(address string) string {
 // timeTemplate returns a template that expands to the evaluation time plus offset, in Unix
 // milliseconds.
 func timeTemplate(offset Duration) string {
-	return fmt.Sprintf(`{{ with query "1000 * vector(time() + %v)" }}{{ . | first | value | printf "%%.0f" }}{{ end }}`, offset.seconds())
+	return fmt.Sprintf(`{{ with query "1000 * vector(time() + %v)" }}%s{{ end }}`, offset.seconds(), wholeResultTemplate)
 }
+
+// wholeResultTemplate expands to the first result of a query, as a whole number.
+const wholeResultTemplate = `{{ . | first | value | printf "%.0f" }}`

@@ -30,9 +30,6 @@ func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.La
 	if ago > 0 {
 		before = ago.window()
 	}
-	if sel.charting {
-		return sel.scope.Count(c, sel.chartWindow(w), before, slices.Concat(sel.by, per)...)
-	}
 	if ago > 0 && w == week {
 		return sel.scope.Count(c, baselineWindow, before, groupLabels(c, per)...)
 	}
@@ -40,34 +37,12 @@ func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.La
 }
 
 func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Label) promql.Expr {
-	return sel.count(k.Numerator, w, ago, per...).Div(sel.divisor(k, w, ago, per...))
-}
-
-// divisor returns a KPI's denominator. A chart omits the points at which it is too small for a
-// meaningful ratio.
-func (sel selection) divisor(k collectors.KPI, w, ago Duration, per ...metric.Label) promql.Expr {
-	e := sel.count(k.Denominator, w, ago, per...)
-	if sel.charting {
-		return e.Where(">=", minChartSample)
-	}
-	return e
-}
-
-// ratioSignal returns the signal of a rule that compares a ratio with the given threshold.
-func ratioSignal(k collectors.KPI, w Duration, threshold func(selection) promql.Expr, per ...metric.Label) Signal {
-	return Signal{Unit: k.Unit, Value: lastWindow(w), Per: per, window: w, operands: func(sel selection) (promql.Expr, promql.Expr) {
-		return sel.ratio(k, w, 0, per...), threshold(sel)
-	}}
-}
-
-// fixedAt returns a threshold that does not depend on earlier values.
-func fixedAt(v float64) func(selection) promql.Expr {
-	return func(selection) promql.Expr { return promql.Number(v) }
+	return sel.count(k.Numerator, w, ago, per...).Div(sel.count(k.Denominator, w, ago, per...))
 }
 
 // scaledRatio returns a KPI's ratio multiplied by factor.
 func (sel selection) scaledRatio(factor float64, k collectors.KPI, w, ago Duration) promql.Expr {
-	return promql.Number(factor).Mul(sel.count(k.Numerator, w, ago)).Div(sel.divisor(k, w, ago))
+	return promql.Number(factor).Mul(sel.count(k.Numerator, w, ago)).Div(sel.count(k.Denominator, w, ago))
 }
 
 // withMinCount keeps an alert from firing on too few events. It keeps only the series for which the
@@ -131,8 +106,8 @@ func (a shareAlert) high(sel selection, s Share) {
 		minCountOf = a.kpi.Denominator
 	}
 	for _, w := range s.Windows {
-		signal := ratioSignal(a.kpi, w, fixedAt(s.Above), a.per...)
-		e, lately, recovery := sel.crossed(signal, ">"), "", ""
+		e := sel.ratio(a.kpi, w, 0, a.per...).Where(">", s.Above)
+		lately, recovery := "", ""
 		if last := w / 4; w >= 6*hour {
 			recent := sel.ratio(a.kpi, last, 0, a.per...)
 			if w < day {
@@ -147,7 +122,7 @@ func (a shareAlert) high(sel selection, s Share) {
 			e = e.Unless(sel.withMinCount(sel.ratio(a.kpi, short, 0, a.per...).Where("<=", s.Above), minCountOf, short, 0, s.MinCount/4, a.per...))
 		}
 		sel.addAlert(Alert{
-			Window: w.String(), Signal: signal, Expr: sel.withMinCount(e, minCountOf, w, 0, s.MinCount, a.per...),
+			Window: w.String(), period: w, Expr: sel.withMinCount(e, minCountOf, w, 0, s.MinCount, a.per...),
 			Summary: fmt.Sprintf("%sthe %s was {{ $value | humanizePercentage }} in the last %s (threshold %s).",
 				prefix, a.rate, w.words(), formatPercent(s.Above)),
 			Description: a.description(w) + lately + ".",
@@ -165,15 +140,16 @@ func (a shareAlert) high(sel selection, s Share) {
 // The alert resolves early once the problem has ended. For example, with a 6-hour window, it
 // resolves when the last hour has far fewer affected events than the window's hourly average.
 func (a shareAlert) aboveLastWeek(sel selection, s LastWeek) {
-	signal := ratioSignal(a.kpi, s.Window, func(sel selection) promql.Expr {
-		return sel.scaledRatio(s.Factor, a.kpi, week, s.Window).Add(promql.Number(s.Points))
-	})
+	if !s.Disabled {
+		sel.recordLimit(a.kpi, 0, 0, 0)
+	}
+	high := sel.ratio(a.kpi, s.Window, 0).Compare(">", sel.scaledRatio(s.Factor, a.kpi, week, s.Window).Add(promql.Number(s.Points)))
 	recovered := promql.Number(6*s.Factor).Mul(sel.count(a.kpi.Numerator, s.Window/6, 0)).Compare("<", sel.count(a.kpi.Numerator, s.Window, 0))
 	threshold := fmt.Sprintf("%s times the rate of the previous week, plus %s percentage points",
 		formatNumber(s.Factor), formatNumber(100*s.Points))
 	sel.addAlert(Alert{
-		Window: "last week", Signal: signal,
-		Expr: sel.withMinCountInBoth(sel.crossed(signal, ">").Unless(recovered), a.kpi, s.Window, week, s.MinCount),
+		Window: "last week", period: s.Window,
+		Expr: sel.withMinCountInBoth(high.Unless(recovered), a.kpi, s.Window, week, s.MinCount),
 		Summary: fmt.Sprintf("%sthe %s rose to {{ $value | humanizePercentage }}, more than %s times the rate of the previous week.",
 			botChannelPrefix, a.rate, formatNumber(s.Factor)),
 		Description: a.description(s.Window) + ". The threshold is " + threshold + ".",
@@ -197,16 +173,10 @@ type quantileAlert struct {
 func (a quantileAlert) high(sel selection, s Quantile) {
 	sel.recordLimit(a.kpi, s.Above.seconds(), s.Quantile, s.MinCount)
 	p := fmt.Sprintf("p%v", round(100*s.Quantile))
-	signal := Signal{Unit: collectors.UnitSeconds, Limit: s.Above, Value: p + ", " + lastWindow(s.Window), window: s.Window}
-	signal.operands = func(sel selection) (promql.Expr, promql.Expr) {
-		e := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(slices.Concat(sel.by, []metric.Label{promql.LE})...).Quantile(s.Quantile)
-		if sel.charting {
-			e = e.Where(">=", 0) // Grafana would draw a line across the NaN of a window without observations
-		}
-		return e, promql.Number(s.Above.seconds())
-	}
+	buckets := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(slices.Concat(perBot, []metric.Label{promql.LE})...)
+	high := buckets.Quantile(s.Quantile).Where(">", s.Above.seconds())
 	sel.addAlert(Alert{
-		Signal: signal, Expr: sel.withMinCount(sel.crossed(signal, ">"), a.kpi.Denominator, s.Window, 0, s.MinCount),
+		period: s.Window, Expr: sel.withMinCount(high, a.kpi.Denominator, s.Window, 0, s.MinCount),
 		Summary: fmt.Sprintf("%sthe %s %s was {{ $value | humanizeDuration }} in the last %s (threshold %s).",
 			botChannelPrefix, p, a.name, s.Window.words(), s.Above.amount()),
 		Description: fmt.Sprintf("%s In the last %s, the %s was longer than {{ $value | humanizeDuration }} for about %s of %s.",

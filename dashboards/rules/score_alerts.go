@@ -14,12 +14,9 @@ func (sel selection) csatDropped(s ScoreDrop) {
 		return
 	}
 	csat := collectors.AverageFirstScore
-	before := func(sel selection) promql.Expr { return sel.ratio(csat, s.Window, s.Window) }
-	fall := before(sel).Sub(sel.ratio(csat, s.Window, 0)).Where(">", s.Points)
+	fall := sel.ratio(csat, s.Window, s.Window).Sub(sel.ratio(csat, s.Window, 0)).Where(">", s.Points)
 	sel.addAlert(Alert{
-		Expr: sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount),
-		// The rule's value is the size of the drop, but a chart of the score itself is easier to read.
-		Signal: ratioSignal(csat, s.Window, func(sel selection) promql.Expr { return before(sel).Sub(promql.Number(s.Points)) }),
+		Expr: sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount), period: s.Window,
 		Summary: botChannelPrefix + "the average CSAT rating fell by {{ $value | printf \"%.2f\" }} points (threshold " +
 			"{points}).",
 		Description: "In the last {window:words}, the average customer satisfaction (CSAT) rating of " + botChannelText +
@@ -39,12 +36,13 @@ const gradeEvidence = 3.5
 // because a high score is bad for some evaluators, such as one that detects hallucinations.
 func (sel selection) gradeChanged(s GradeChange) {
 	grade, evaluator := collectors.AverageGrade, collectors.Evaluator
-	before := func(sel selection) promql.Expr { return sel.ratio(grade, s.Before, s.Window, evaluator) }
+	current := sel.ratio(grade, s.Window, 0, evaluator)
 	verb := "changed"
 	if !s.enabled() {
 		verb = "fell"
 	}
 	a := Alert{
+		period: s.Window,
 		Summary: botChannelPrefix + "the average score from evaluator {{ $labels.evaluator }} " + verb + " by more than {points}, to " +
 			"{{ $value | printf \"%.2f\" }}.",
 		Description: "The alert compares the last {window:words} with the previous {before:words}. Scores range from 0 to 1, and " +
@@ -54,8 +52,8 @@ func (sel selection) gradeChanged(s GradeChange) {
 			"previous period.",
 	}
 	if !s.enabled() {
-		a.Signal = ratioSignal(grade, s.Window, func(sel selection) promql.Expr { return before(sel).Sub(promql.Number(s.Points)) }, evaluator)
-		a.Expr = sel.withMinCountInBoth(sel.crossed(a.Signal, "<"), grade, s.Window, s.Before, s.MinCount, evaluator)
+		low := current.Compare("<", sel.ratio(grade, s.Before, s.Window, evaluator).Sub(promql.Number(s.Points)))
+		a.Expr = sel.withMinCountInBoth(low, grade, s.Window, s.Before, s.MinCount, evaluator)
 		a.Threshold = "the average score in the last {window} is more than {points} lower than in the {before} before. Each " +
 			"period must have at least {min_count} scores"
 		sel.addAlert(a)
@@ -66,13 +64,10 @@ func (sel selection) gradeChanged(s GradeChange) {
 	variance, evidence := round(s.Points*s.Points*scale), round(gradeEvidence*scale)
 	scores := sel.count(grade.Denominator, s.Window, 0, evaluator).Where(">=", s.MinCount)
 	earlierScores := sel.count(grade.Denominator, s.Before, s.Window, evaluator).Where(">=", s.MinCount)
-	current := sel.ratio(grade, s.Window, 0, evaluator)
 	change := current.Sub(sel.count(grade.Numerator, s.Before, s.Window, evaluator).Div(earlierScores)).Func("abs")
 	tolerance := promql.Number(variance).Add(promql.Number(evidence).Div(scores)).Func("sqrt")
 
 	a.Expr = current.And(change.Compare(">", tolerance))
-	a.Signal = ratioSignal(grade, s.Window, before, evaluator)
-	a.Signal.Reference = "previous " + s.Before.String()
 	a.Threshold = "the average of the n scores in the last {window} is more than √(" + formatNumber(variance) + " + " +
 		formatNumber(evidence) + "/n) above or below the average in the {before} before. Each period must have at least {min_count} scores"
 	sel.addAlert(a)

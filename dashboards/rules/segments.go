@@ -131,7 +131,7 @@ func (r segmentRule) withMargin(s promql.Scope) Alert {
 // alert returns a rule with the given condition, and without the texts that depend on its value.
 func (r segmentRule) alert(s promql.Scope, condition promql.Expr) Alert {
 	return Alert{
-		Window: r.window.String(), Expr: condition, Signal: Signal{window: r.window}, Slow: true, Dashboard: perSegment,
+		Window: r.window.String(), Expr: condition, period: r.window, Slow: true, Dashboard: perSegment,
 		Cause: r.baselineAnnotation(s), Meaning: segmentMeaning,
 	}
 }

@@ -98,7 +98,7 @@ func (h history) segmentAlerts(t *testing.T, from, until time.Duration) map[stri
 		if a.Name != "BotSegmentUnhealthy" || a.Incident {
 			continue
 		}
-		step := max(15*time.Minute, time.Duration(a.Signal.window)/72)
+		step := max(15*time.Minute, time.Duration(a.period)/72)
 		for _, s := range h.Over(t, a.expr, start.Add(from), start.Add(until), step) {
 			key := s.Metric.Get("segment") + " " + s.Metric.Get("outcome")
 			for _, p := range s.Floats {

@@ -67,7 +67,7 @@ func (sel selection) trafficStopped(s NoTraffic) {
 			e = e.UnlessAny(d.during(s.TimeZone, 0)).UnlessAny(d.during(s.TimeZone, max(w, s.Window)))
 		}
 		sel.addAlert(Alert{
-			Window: w.String(), Module: "traffic", Settings: s, Expr: e, Signal: trafficSignal(w, s.BusyWindow),
+			Window: w.String(), Module: "traffic", Settings: s, Expr: e, period: w,
 			Summary:     botChannelPrefix + "no user messages for " + w.amount() + ", although " + usual + ".",
 			Description: "Either users cannot reach " + botChannelText + ", or its events are not reaching the exporter.",
 			Meaning:     "The bot receives no user messages at a time when it usually receives some.",
@@ -89,23 +89,6 @@ func (sel selection) trafficStopped(s NoTraffic) {
 	add(s.QuietWindow, missed.Over("count_over_time", (s.QuietWindow+weekend).window(), day.window()).Where(">=", float64(s.QuietWindow/day)),
 		"it got messages on {{ $value }} of the same weekdays a week earlier",
 		fmt.Sprintf("On the same weekdays a week earlier, the bot must have received more than %s messages per day", formatNumber(s.QuietAbove)))
-}
-
-// trafficSignal compares the user messages with those at the same time last week, or yesterday if
-// there were none last week. The chart always shows the shortest window. It adds the usual count of
-// a longer window w only while that window has no messages.
-func trafficSignal(w, shortest Duration) Signal {
-	messages := collectors.MessagesOfUsers.Numerator
-	signal := Signal{Unit: collectors.UnitCount, window: w,
-		Value: "user messages, " + lastWindow(shortest), Reference: "usual in " + w.String()}
-	signal.operands = func(sel selection) (promql.Expr, promql.Expr) {
-		usual := sel.count(messages, w, week).Where(">", 0).Or(sel.count(messages, w, day))
-		if w != shortest {
-			usual = usual.Where(">", 0).Unless(sel.count(messages, w, 0).Where(">", 0))
-		}
-		return sel.count(messages, shortest, 0), usual
-	}
-	return signal
 }
 
 // Date is a calendar date. If Year is 0, the date recurs every year.

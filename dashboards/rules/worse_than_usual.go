@@ -120,14 +120,6 @@ func (sel selection) aroundLastWeek(k collectors.KPI, per ...metric.Label) promq
 	return sel.ratio(k, period, week-period/2, per...)
 }
 
-// usualSignal returns the signal of a rule on usual values. The threshold moves with the sample size,
-// which makes it hard to read, so a chart shows last week's value instead.
-func usualSignal(k collectors.KPI, w Duration, per ...metric.Label) Signal {
-	s := ratioSignal(k, w, func(sel selection) promql.Expr { return sel.aroundLastWeek(k, per...) }, per...)
-	s.Reference = "last week"
-	return s
-}
-
 // highOrUnusual adds the rules for a fixed threshold, and the rules that fire if the rate is far
 // above its usual value.
 func (a shareAlert) highOrUnusual(sel selection, s Rate) {
@@ -143,7 +135,7 @@ func (a shareAlert) highOrUnusual(sel selection, s Rate) {
 		w := u.window
 		condition, text := a.unusual(sel, s, u)
 		sel.addUsualRule(Alert{
-			Expr: condition, Signal: usualSignal(a.kpi, w, a.per...), KeepFiring: u.keepFiring(),
+			Expr: condition, period: w, KeepFiring: u.keepFiring(),
 			Summary: fmt.Sprintf("%sthe %s was {{ $value | humanizePercentage }} in the last %s, which is unusually high.",
 				prefix, a.rate, w.words()),
 			Description: a.description(w) + ".",
@@ -217,7 +209,7 @@ func (sel selection) unusualCSAT(s Adaptive, meaning string) {
 			text += fmt.Sprintf(". The rule skips a bot with at least %v ratings in that time", maxDailySample)
 		}
 		sel.addUsualRule(Alert{
-			Expr: sel.count(k.Numerator, w, 0).Div(ratings).Compare("<", threshold), Signal: usualSignal(k, w), KeepFiring: u.keepFiring(),
+			Expr: sel.count(k.Numerator, w, 0).Div(ratings).Compare("<", threshold), period: w, KeepFiring: u.keepFiring(),
 			Summary: botChannelPrefix + `the average CSAT rating was {{ $value | printf "%.2f" }} in the last ` + w.words() +
 				", which is unusually low.",
 			Description: "In the last " + w.words() + ", users of " + botChannelText + ` gave an average rating of ` +

@@ -10,13 +10,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-const (
-	// minRankedCases is the smallest sample that can lead a table. Smaller samples follow all others.
-	minRankedCases = 5
-	// outlierSignificance is the significance that a row must reach to be marked as worse than the
-	// rest. It corresponds to four standard deviations, because a table can have hundreds of rows.
-	outlierSignificance = 2.56
-)
+// outlierSignificance is the significance that a row must reach to be marked as worse than the rest.
+// It corresponds to four standard deviations, because a table can have hundreds of rows.
+const outlierSignificance = 2.56
 
 // Outlier is a row of a Table whose rate is significantly worse than the rate of all other rows
 // together.
@@ -42,7 +38,7 @@ func (g *grid) totals() (sum, total float64) {
 // a fixed number of cases at the overall rate to each row. The plain rate would put tiny rows first,
 // and the number of failures would put large rows first.
 func (g *grid) sortWorstFirst() {
-	const prior = collectors.MinSampleSize
+	const prior = collectors.RankingPrior
 	rate, cases := g.Ranking()
 	sum, total := g.totals()
 	rank := func(r gridRow) float64 {
@@ -51,7 +47,7 @@ func (g *grid) sortWorstFirst() {
 		switch {
 		case !isKnown(average):
 			return math.Inf(1)
-		case n < minRankedCases:
+		case n < collectors.MinRankedSample:
 			return 1 + average
 		default:
 			return average

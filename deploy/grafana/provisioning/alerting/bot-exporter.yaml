@@ -65,7 +65,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "36"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -140,7 +140,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "36"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent. The rate over the last 6 hours shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -213,7 +213,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "36"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -287,7 +287,7 @@ groups:
         missing_series_evals_to_resolve: 60
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "36"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -361,7 +361,7 @@ groups:
         missing_series_evals_to_resolve: 240
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "36"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -437,7 +437,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "38"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Users of bot {{ .Labels.bot }} on {{ .Labels.channel }} may be unable to ask for a human agent. The expected number is the number of chats in the last 2 hours, multiplied by the chat handover rate at the same time yesterday.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
@@ -504,7 +504,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "39"
+          __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
@@ -650,7 +650,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
-          __panelId__: "41"
+          __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
@@ -933,7 +933,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "43"
+          __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
@@ -1001,7 +1001,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "44"
+          __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
@@ -1074,7 +1074,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "44"
+          __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
@@ -1148,7 +1148,7 @@ groups:
         missing_series_evals_to_resolve: 60
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "44"
+          __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
@@ -1222,7 +1222,7 @@ groups:
         missing_series_evals_to_resolve: 240
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "44"
+          __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
@@ -1295,7 +1295,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "45"
+          __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 6 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback. The rate over the last 90 minutes shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
@@ -1368,7 +1368,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "45"
+          __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
@@ -1442,7 +1442,7 @@ groups:
         missing_series_evals_to_resolve: 60
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "45"
+          __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
@@ -1516,7 +1516,7 @@ groups:
         missing_series_evals_to_resolve: 240
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "45"
+          __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
@@ -1594,7 +1594,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-segments
-          __panelId__: "5"
+          __panelId__: "6"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
           description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
@@ -1667,7 +1667,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-segments
-          __panelId__: "5"
+          __panelId__: "6"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
           description: In the last 2 hours, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
@@ -1740,7 +1740,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-segments
-          __panelId__: "5"
+          __panelId__: "6"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
           description: In the last 8 hours, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
@@ -1813,7 +1813,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-segments
-          __panelId__: "5"
+          __panelId__: "6"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
           description: In the last 3 days, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
@@ -1891,7 +1891,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-feedback
-          __panelId__: "24"
+          __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down). The rate over the last 6 hours shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
@@ -1964,7 +1964,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-feedback
-          __panelId__: "24"
+          __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
@@ -2038,7 +2038,7 @@ groups:
         missing_series_evals_to_resolve: 60
         annotations:
           __dashboardUid__: bot-feedback
-          __panelId__: "24"
+          __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
@@ -2112,7 +2112,7 @@ groups:
         missing_series_evals_to_resolve: 240
         annotations:
           __dashboardUid__: bot-feedback
-          __panelId__: "24"
+          __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
@@ -2187,7 +2187,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-satisfaction
-          __panelId__: "19"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
@@ -2261,7 +2261,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-satisfaction
-          __panelId__: "20"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 30 minutes, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
@@ -2337,7 +2337,7 @@ groups:
         missing_series_evals_to_resolve: 60
         annotations:
           __dashboardUid__: bot-satisfaction
-          __panelId__: "20"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 3 hours, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
@@ -2413,7 +2413,7 @@ groups:
         missing_series_evals_to_resolve: 240
         annotations:
           __dashboardUid__: bot-satisfaction
-          __panelId__: "20"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
@@ -2486,7 +2486,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-satisfaction
-          __panelId__: "21"
+          __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
@@ -2562,7 +2562,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-traffic
-          __panelId__: "17"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -2634,7 +2634,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-traffic
-          __panelId__: "17"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -2705,7 +2705,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-traffic
-          __panelId__: "17"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -2775,7 +2775,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-traffic
-          __panelId__: "17"
+          __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
@@ -2849,7 +2849,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "35"
+          __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 15 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -2924,7 +2924,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "35"
+          __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 6 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed. The rate over the last 90 minutes shows no recovery.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -2997,7 +2997,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "35"
+          __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -3073,7 +3073,7 @@ groups:
         missing_series_evals_to_resolve: 60
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "35"
+          __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -3147,7 +3147,7 @@ groups:
         missing_series_evals_to_resolve: 240
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "35"
+          __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -3222,7 +3222,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
-          __panelId__: "38"
+          __panelId__: "21"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: 'The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
@@ -3598,7 +3598,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-quality
-          __panelId__: "23"
+          __panelId__: "10"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
@@ -3671,7 +3671,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-quality
-          __panelId__: "24"
+          __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} changed, or the evaluator now scores them differently.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
@@ -3743,7 +3743,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-exporter
-          __panelId__: "65"
+          __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md

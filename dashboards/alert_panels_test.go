@@ -1,0 +1,67 @@
+package dashboards
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+)
+
+// The overview and the dashboards that alerts link to show the firing alerts and the age of the data on
+// their first screen. The other dashboards show neither.
+func TestOnlyDashboardsWithAlertsListThem(t *testing.T) {
+	linked := []string{overviewUID}
+	for _, a := range rules.AlertRules(rules.Defaults()) {
+		linked = append(linked, collectors.DashboardOf(a.Module))
+	}
+	status := []string{"Firing alerts", "Data freshness"}
+	for _, d := range allDashboards(t) {
+		var found []string
+		for _, p := range d.Panels {
+			if slices.Contains(status, *p.Title) {
+				found = append(found, *p.Title)
+				assert.LessOrEqual(t, int(p.GridPos.Y+p.GridPos.H), firstScreenLines, d.UID)
+			}
+		}
+		if slices.Contains(linked, d.UID) {
+			assert.Equal(t, status, found, d.UID)
+		} else {
+			assert.Empty(t, found, d.UID)
+		}
+	}
+}
+
+func TestAlertListHasOneRowForEachSegment(t *testing.T) {
+	var h promtest.History
+	for _, a := range []struct {
+		segment, window, state string
+		since                  int
+	}{
+		{"acme", "8h", "firing", 100}, {"acme", "now", "firing", 160}, {"acme", "3d", "pending", 50},
+		{"globex", "30m", "firing", 200}, {"initech", "2h", "pending", 50},
+	} {
+		labels := fmt.Sprintf(`alertname="BotSegmentUnhealthy",bot="shop",channel="web",segment=%q,window=%q`, a.segment, a.window)
+		h.Load(t, time.Minute, fmt.Sprintf("ALERTS{alertstate=%q,%s} 1", a.state, labels))
+		h.Load(t, time.Minute, fmt.Sprintf("ALERTS_FOR_STATE{%s} %d", labels, a.since))
+	}
+	var rows []string
+	for _, s := range h.At(t, view.Fill(findPanel(t, allDashboards(t), overviewUID, "Firing alerts").Queries()[0].Expr), time.Unix(0, 0)) {
+		rows = append(rows, fmt.Sprintf("%s: %s since %v", s.Metric.Get("segment"), s.Metric.Get(alertRule.Name), s.F/1000))
+	}
+	require.ElementsMatch(t, []string{"acme: BotSegmentUnhealthy 8h since 100", "globex: BotSegmentUnhealthy 30m since 200"}, rows)
+}
+
+func TestAlertAnnotationsAreOffByDefault(t *testing.T) {
+	for _, d := range allDashboards(t) {
+		for _, a := range d.Classic.Annotations.List {
+			assert.Equal(t, a.Name != "Alerts (orange)", a.Enable, "%s: %s", d.UID, a.Name)
+		}
+	}
+}

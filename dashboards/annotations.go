@@ -1,0 +1,52 @@
+package dashboards
+
+import (
+	"fmt"
+	"strings"
+
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// verdictArgs is a synthetic label for the chart annotations that mark bot releases. It holds the
+// arguments of the suggested command, such as "verdict --bot=shop".
+var verdictArgs = metric.Label{Name: "verdict"}
+
+// addAnnotations marks firing alerts, exporter starts and bot releases on all charts. Grafana shows
+// the annotation names above the charts, so the names double as a legend.
+func (b *board) addAnnotations() {
+	add := func(name string, e promql.Expr, color, title, text, tags string) *dashboard.AnnotationQuery {
+		expr, err := e.PromQL()
+		if err != nil {
+			b.errs = append(b.errs, fmt.Errorf("%s: %w", name, err))
+		}
+		annotations := &b.Classic.Annotations.List
+		*annotations = append(*annotations, dashboard.AnnotationQuery{
+			Name: name, Datasource: &promDatasource, Enable: true, IconColor: color, Expr: &expr, Step: new("60s"),
+			TitleFormat: &title, TextFormat: &text, TagKeys: &tags, UseValueForTime: new(false),
+		})
+		return &(*annotations)[len(*annotations)-1]
+	}
+	firing := b.firingAlerts().EachOver("max_over_time", promql.Interval).Max(alertName, metric.Bot, metric.Channel)
+	// One alert would shade every chart, including the healthy ones, so users have to switch these on.
+	add("Alerts (orange)", firing, negative, "{{alertname}}", "{{bot}} {{channel}}", "bot,channel").Enable = false
+	started := add("Exporter starts (blue)", promql.Expr{}, primary, "{{instance}} started", "version {{version}}", "")
+	inStep := func(d *metric.Def) string {
+		return fmt.Sprintf("last_over_time(%s{%s}[%s]%s)", d.Name, strings.Join(b.scope.Target, ","), promql.Interval, promql.NextStep)
+	}
+	started.UseValueForTime, started.Expr = new(true), new(fmt.Sprintf("1000 * %s * on (job, instance) group_right () %s",
+		inStep(self.StartTime), inStep(self.BuildInfo)))
+	for _, m := range modules() {
+		if m.releases != nil && b.UID != healthUID {
+			// Bot names come from events and could contain a shell command, so only safe names are
+			// put into the suggested command line.
+			released := m.releases(b.scope).WithLabel(verdictArgs, "verdict").
+				ReplaceLabel(metric.Bot, verdictArgs, "([A-Za-z0-9._-]+)", "verdict --bot=$1")
+			add("Bot releases (purple)", released, second, "Release of {{bot}}", "To check this release for regressions, run: bot-exporter "+
+				"{{verdict}}", "bot")
+		}
+	}
+}

@@ -1,0 +1,193 @@
+package dashboards
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// Every point of a chart covers one whole step, so no part of the time range is left out, however
+// long the range is.
+
+// chartHeight is the height of the first line of charts, which ends with a laptop's first screen.
+const chartHeight = 7
+
+// minStepSample is the fewest events in a step for which a chart draws a ratio. Otherwise a single
+// failed call at night would show as a peak of 100%.
+const minStepSample = 5
+
+// perStep evaluates a KPI over each step of a chart.
+func (b *board) perStep(k collectors.KPI, by ...metric.Label) promql.Expr {
+	return b.chartScope().KPI(k, promql.Interval, "", by...)
+}
+
+func (b *board) chartScope() promql.Scope {
+	s := b.scope
+	s.MinCount = minStepSample
+	return s
+}
+
+// lastInStep returns the last value that a query of gauges had in each step of a chart.
+func lastInStep(e promql.Expr) promql.Expr { return e.Over("last_over_time", promql.Interval, "1m") }
+
+// countTrend charts a count, and its values in the comparison period.
+func (b *board) countTrend(k collectors.KPI) *panel {
+	return b.bars(k.Name+" over time", k.Description).series(lowerFirst(k.Name), b.perStep(k), color(primary)).withComparison(k)
+}
+
+// rateTrend charts a ratio, its values in the comparison period, and its threshold. Faint bars count
+// its numerator, which the argument "part" names. They show how many events are behind a peak, and they
+// remain if there are too few events for a ratio.
+func (b *board) rateTrend(k collectors.KPI, part string) *panel {
+	description := fmt.Sprintf("%s\n\nThe bars count the %s, on the right axis. A step with fewer than %v %s has no rate.",
+		k.Description, part, minStepSample, sampleNoun(k))
+	parts := b.perStep(count(k.Numerator))
+	if k.Optional {
+		description += optionalNote
+		parts = parts.Where(">", 0) // zeros would suggest that the bot reports the signal
+	}
+	p := b.lines(k.Name+" over time", description).set(unit(unitShare)).chart(withoutFill).
+		series("rate", b.perStep(k), color(primary)).
+		withComparison(k).
+		series(part, parts, countBars(second)...).
+		withThresholds(k)
+	if l, ok := b.limitOf(k); ok && k.LowIsBad {
+		// Such a rate is normally high, so an axis from 0 would flatten its changes.
+		p.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(0.9 * l.Critical) })
+	}
+	return p
+}
+
+// countBars draws a series as bars on a second axis, in a chart of lines with another unit.
+func countBars(c string) []field {
+	return []field{
+		color(c), unit(unitCount), decimals(0), fromZero(),
+		custom("drawStyle", common.GraphDrawStyleBars),
+		custom("barAlignment", common.BarAlignmentAfter),
+		custom("barWidthFactor", 0.9),
+		custom("fillOpacity", 20),
+		custom("lineWidth", 0),
+		custom("showPoints", common.VisibilityModeNever),
+		custom("axisPlacement", common.AxisPlacementRight),
+		custom("axisSoftMax", 10),
+		custom("thresholdsStyle", common.GraphThresholdsStyleConfig{Mode: common.GraphThresholdsStyleModeOff}),
+	}
+}
+
+// withLongSteps halves the number of steps, for events that occur at most once in a chat. The noise of
+// shorter steps would hide an incident.
+func (p *panel) withLongSteps() *panel {
+	p.MaxDataPoints = new(maxPoints / 2.0)
+	p.Interval = new("15m")
+	return p
+}
+
+// quantileTrend charts the percentile that an alert watches of the durations that k averages, with
+// their median, the comparison period and the threshold.
+func (b *board) quantileTrend(title, what string, k collectors.KPI) *panel {
+	alert := b.alertLimits[k.Name]
+	histogram := k.Numerator.Series[0]
+	histogram.Read = collectors.ReadValue
+	times := b.scope.Series(histogram)
+	name := percentileName(alert.Quantile)
+
+	p := b.lines(title, "Median and "+name+" of "+what+". The alert watches the "+name+"."+estimateNote+comparisonLineNote)
+	scale := p.durationAxis(alert.At)
+	perStep := func(q float64, s promql.Selector) promql.Expr { return scale.apply(quantile(q, s, promql.Interval)) }
+	return p.series(name, perStep(alert.Quantile, times), color(primary)).
+		series("median", perStep(0.5, times), color(second)).
+		series(name+", "+comparedWith, perStep(alert.Quantile, times.Ago(compareOffset)), dashed()...).
+		withScaledThresholds(k, scale)
+}
+
+// axisScale is the size of one unit on a chart's axis, such as 60 for minutes.
+type axisScale float64
+
+func (s axisScale) apply(e promql.Expr) promql.Expr {
+	if s == 1 {
+		return e
+	}
+	return e.Div(promql.Number(float64(s)))
+}
+
+// durationAxis sets the unit of a chart of durations, which is minutes if the threshold is two minutes
+// or more. Grafana puts axis ticks at round numbers of seconds, which gives labels such as 16.7 minutes.
+func (p *panel) durationAxis(thresholdSeconds float64) axisScale {
+	if thresholdSeconds < 120 {
+		p.set(unit(unitSeconds))
+		return 1
+	}
+	p.set(unit(unitMinutes))
+	return 60
+}
+
+// withThresholds draws a KPI's thresholds, and ties its alerts to the chart.
+func (p *panel) withThresholds(k collectors.KPI) *panel { return p.withScaledThresholds(k, 1) }
+
+func (p *panel) withScaledThresholds(k collectors.KPI, scale axisScale) *panel {
+	l, ok := p.board.limitOf(k)
+	p.watchedBy(l.alerts...)
+	if !ok {
+		return p
+	}
+	l.Critical /= float64(scale)
+	p.limitLine(l)
+	if len(l.alerts) == 0 {
+		*p.Description += "\n\nThe dashed orange line is the critical threshold."
+	} else {
+		*p.Description += alertThresholdNote
+	}
+	for _, o := range l.overrides {
+		// The line appears only if a bot of the override is selected.
+		s := p.board.scope
+		s.BotChannel = slices.Concat(s.BotChannel, o.Matchers)
+		threshold := promql.Number(o.At / float64(scale)).Func("vector").AndAny(s.Of(collectors.ChatsStarted).Each())
+		p.series("threshold for "+plainText(o.Name), threshold, dashedIn(warning)...)
+	}
+	return p
+}
+
+// plainText removes the characters with which a name from the configuration could refer to a
+// Grafana variable or a label.
+var plainText = strings.NewReplacer("$", "", "{", "", "}", "", "[[", "[").Replace
+
+// withComparison adds a dashed line with the KPI's values in the comparison period.
+func (p *panel) withComparison(k collectors.KPI) *panel {
+	*p.Description += comparisonLineNote
+	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), dashed()...)
+}
+
+// partsOver charts a KPI with one series for each value of a label.
+func (p *panel) partsOver(k collectors.KPI, l metric.Label, styles ...labelStyle) *panel {
+	return p.series(legendOf(l), p.board.perStep(k, l)).styled(styles)
+}
+
+// topSeries charts the seven label values with the largest totals in the selected time range, and one
+// more series with the sum of all others. The same seven are shown at every step, so their colors
+// stay fixed.
+func (p *panel) topSeries(d *metric.Def, l metric.Label) *panel {
+	*p.Description += "\n\nThe top seven are shown separately, and the rest are summed as \"others\"."
+	each := p.board.of(d).In(promql.Interval, l)
+	top := p.board.of(d).AtEnd().In(promql.Range, l).Top(7)
+	return p.series(legendOf(l), each.And(top)).series("others", each.Unless(top).Sum(), color(neutral)).
+		override("byName", metric.Other, displayName(allOthers))
+}
+
+// legendOf returns a legend that lists the values of the labels.
+func legendOf(labels ...metric.Label) string {
+	names := make([]string, len(labels))
+	for i, l := range labels {
+		names[i] = "{{" + l.Name + "}}"
+	}
+	return strings.Join(names, " ")
+}
+
+// withoutFill leaves the area below the lines empty, because many overlapping areas hide the lines.
+func withoutFill(c *timeseries.FieldConfig) { c.FillOpacity = new(0.0) }

@@ -1,0 +1,145 @@
+package dashboards
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+)
+
+// findPanel returns the panel with the given title.
+func findPanel(t *testing.T, all []Dashboard, uid, title string) *Panel {
+	t.Helper()
+	panels := all[slices.IndexFunc(all, func(d Dashboard) bool { return d.UID == uid })].Panels
+	i := slices.IndexFunc(panels, func(p Panel) bool { return *p.Title == title })
+	require.GreaterOrEqual(t, i, 0, "%s has no panel %q", uid, title)
+	return &panels[i]
+}
+
+// selectBots expands the Bot variable in a query to a regular expression.
+func selectBots(expr, bots string) string { return strings.ReplaceAll(expr, "${bot:regex}", bots) }
+
+var legendLabel = regexp.MustCompile(`{{\w+}}`)
+
+// chartLines returns the points that Grafana would draw for the selected bots, keyed by legend.
+func chartLines(t *testing.T, p *Panel, h promtest.History, length time.Duration, end time.Time, bots string) map[string][]float64 {
+	t.Helper()
+	v, err := p.View(length, end)
+	require.NoError(t, err)
+	first, last := v.Points()
+	lines := map[string][]float64{}
+	for _, q := range p.Queries() {
+		for _, s := range h.Over(t, v.Fill(selectBots(q.Expr, bots)), first, last, v.Step) {
+			name := legendLabel.ReplaceAllStringFunc(*q.LegendFormat, func(l string) string { return s.Metric.Get(strings.Trim(l, "{}")) })
+			for _, point := range s.Floats {
+				lines[name] = append(lines[name], point.F)
+			}
+		}
+	}
+	return lines
+}
+
+// A chart with a fixed window would skip most of a long time range.
+func TestChartsReadEveryStepInFull(t *testing.T) {
+	window := regexp.MustCompile(`\[([^\]:]+)[^\]]*\]( @)?`)
+	charts := 0
+	for _, d := range allDashboards(t) {
+		for _, p := range d.Panels {
+			for _, q := range p.Queries() {
+				if *q.Instant {
+					continue
+				}
+				charts++
+				assert.Contains(t, q.Expr, "["+string(promql.Interval), "%s: %s", d.UID, *p.Title)
+				for _, m := range window.FindAllStringSubmatch(q.Expr, -1) {
+					ranksOrFilters := m[2] != "" || strings.Contains(q.Expr, "bot_exporter_ready")
+					assert.True(t, m[1] == string(promql.Interval) || ranksOrFilters, "%s: %s reads %s", d.UID, *p.Title, m[0])
+				}
+			}
+		}
+	}
+	require.Greater(t, charts, 50)
+}
+
+func TestEachAlertHasOneChartOnTheFirstScreen(t *testing.T) {
+	for _, d := range allDashboards(t) {
+		charts := map[string][]string{}
+		for _, p := range d.Panels {
+			if p.Type != "timeseries" || d.UID == overviewUID || d.UID == healthUID {
+				continue
+			}
+			for _, alert := range p.Alerts {
+				charts[alert] = append(charts[alert], *p.Title)
+				assert.LessOrEqual(t, int(p.GridPos.Y+p.GridPos.H), firstScreenLines, "%s: %s", d.UID, *p.Title)
+			}
+		}
+		for alert, titles := range charts {
+			if alert != "BotBudgetRunningOut" { // it also fires on unpriced calls, which are another KPI
+				assert.Len(t, slices.Compact(titles), 1, alert)
+			}
+		}
+	}
+}
+
+func TestRateChartShowsCountsAtLowVolume(t *testing.T) {
+	var h promtest.History
+	h.Load(t, time.Minute, `bot_chats_outcome_total{outcome="contained"} `+stairs(24, 1))
+	h.Load(t, time.Minute, `bot_chats_outcome_total{outcome="abandoned"} 0x1229 `+stairs(3, 2))
+	chart := findPanel(t, allDashboards(t), "bot-chats", "Abandonment rate over time")
+
+	lines := chartLines(t, chart, h, day, time.Unix(0, 0).Add(day-time.Minute), ".*")
+	require.NotContains(t, lines, "rate")
+	assert.InDelta(t, 2, slices.Max(lines["abandoned chats"]), 0.2)
+	assert.Zero(t, lines["abandoned chats"][0])
+}
+
+// stairs returns the samples of a counter that grows by the given amount in the middle of each hour.
+func stairs(hours, amount int) string {
+	var samples []string
+	for hour := range hours {
+		samples = append(samples, fmt.Sprintf("%dx44 %dx14", hour*amount, (hour+1)*amount))
+	}
+	return strings.Join(samples, " ")
+}
+
+func TestChartShowsTheThresholdOfTheSelectedBot(t *testing.T) {
+	cfg, _, err := Load(strings.NewReader(`
+rules:
+  alerts: {BotFallbackRateHigh: {above: 0.25}}
+  overrides: [{bot: hr, alerts: {BotFallbackRateHigh: {above: 0.5, windows: [2h]}}}]
+`))
+	require.NoError(t, err)
+	all, err := All(cfg)
+	require.NoError(t, err)
+	chart := findPanel(t, all, "bot-chats", "Fallback rate over time")
+	require.InDelta(t, 0.25, *chart.FieldConfig.Defaults.Thresholds.Steps[1].Value, 0)
+
+	var h promtest.History
+	for _, bot := range []string{"shop", "hr"} {
+		h.Load(t, time.Minute, fmt.Sprintf(`bot_chats_started_total{bot=%q} 0+1x180`, bot))
+	}
+	end := time.Unix(0, 0).Add(3 * time.Hour)
+	assert.Equal(t, []float64{0.5}, slices.Compact(chartLines(t, chart, h, time.Hour, end, "hr")["threshold for hr"]))
+	assert.Empty(t, chartLines(t, chart, h, time.Hour, end, "shop"))
+}
+
+// If all values are 0, Grafana draws an axis from 0 to 100, which is 10000% for a share.
+func TestAxesOfSharesHaveASoftMaximum(t *testing.T) {
+	for _, d := range allDashboards(t) {
+		for _, p := range d.Panels {
+			if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok && *p.FieldConfig.Defaults.Unit == unitShare {
+				require.NotNil(t, c.AxisSoftMax, *p.Title)
+				assert.LessOrEqual(t, *c.AxisSoftMax, 1.0, *p.Title)
+			}
+		}
+	}
+}

@@ -1,0 +1,92 @@
+package dashboards
+
+import (
+	"fmt"
+
+	"github.com/grafana/grafana-foundation-sdk/go/common"
+	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+)
+
+// minStepCalls is the fewest calls in a step for which a chart draws an error rate. It is higher than
+// minStepSample, because one of the many lines would always have a high rate by chance.
+const minStepCalls = 10
+
+// errorRateChart charts an error rate, with one line for each bot and each value of the given labels
+// that has had errors. As in rateTrend, bars count the failed calls.
+func (b *board) errorRateChart(title, description string, k collectors.KPI, labels ...metric.Label) *panel {
+	by := append([]metric.Label{metric.Bot}, labels...)
+	failed := b.scope.Count(k.Numerator, promql.Interval, "", by...)
+	// The failed calls select the providers and models, so the query for all calls needs no such filters.
+	all := b.withoutFilters().Count(k.Denominator, promql.Interval, "", by...)
+	bars := append(countBars(neutral), custom("axisLabel", "failed calls"), custom("hideFrom", common.HideSeriesConfig{Legend: true}))
+
+	description += fmt.Sprintf("\n\nThe bars count the failed calls, on the right axis. A step with fewer than %v calls has no rate.",
+		minStepCalls)
+	p := b.lines(title, description).set(unit(unitShare)).chart(withoutFill).
+		series(legendOf(by...), failed.Div(all.Where(">=", minStepCalls))).
+		series("failed calls", b.perStep(count(k.Numerator)), bars...).
+		withThresholds(k)
+	p.Interval = new("15m") // with shorter steps, a small bot would rarely have enough calls to one model
+	// The legend names the worst line first, even if its outage has ended.
+	options[timeseries.Options](p).Legend = common.VizLegendOptions{
+		ShowLegend: true, DisplayMode: common.LegendDisplayModeTable, Placement: common.LegendPlacementBottom,
+		Calcs: []string{"max"}, SortBy: new("Max"), SortDesc: new(true),
+	}
+	return p
+}
+
+// errorsChart charts the failed LLM calls by error type.
+func (b *board) errorsChart() *panel {
+	failed := b.of(collectors.LLMCalls).Not(collectors.Error, "").In(promql.Interval, collectors.Error)
+	p := b.bars("LLM errors over time", "Number of failed LLM calls, by error type.\n\n"+
+		"- **Yellow**: timeouts.\n"+
+		"- **Purple**: rate limit and quota errors.\n"+
+		"- **Blue**: invalid requests.\n"+
+		"- **Orange**: other errors, such as failures at the LLM provider.").
+		series(legendOf(collectors.Error), failed.Where(">", 0)).set(shades(negative)).noValue("No recent data on failed calls")
+	for _, kind := range []labelStyle{{value: "/^4|context|invalid/i", color: primary}, {value: "/timeout|deadline/i", color: third},
+		{value: "/429|limit|quota/i", color: second}} {
+		p.override("byRegexp", kind.value, shades(kind.color))
+	}
+	return p
+}
+
+// costChart charts the cost, and the calls that it does not include. It uses lines, because stacked
+// bars would add up different currencies.
+func (b *board) costChart() *panel {
+	cost, currency := countAll(collectors.LLMCost), collectors.Currency
+	return b.lines("LLM cost over time", "Cost of LLM calls in each step, with one line per currency. Bars on the right axis count the "+
+		"calls that are missing from the cost because their price is unknown."+comparisonLineNote).
+		partsOver(cost, currency).
+		series(comparedWith+", "+legendOf(currency), b.scope.KPI(cost, promql.Interval, compareOffset, currency), dashed()...).
+		series("unpriced calls", b.perStep(collectors.UnpricedCalls).Where(">", 0), countBars(warning)...).
+		set(unit(unitPlain)).watchedBy("BotModelCostHigh", "BotBudgetRunningOut").noValue(noCost)
+}
+
+// monthCostChart charts the cost of the calendar month against each budget. For a currency without a
+// budget, it charts the total cost.
+func (b *board) monthCostChart() *panel {
+	currency := collectors.Currency
+	ofBots := promql.Scope{Target: []string{promql.SelectedOrEmpty(metric.Bot)}}
+	budgets := func(d *metric.Def) promql.Expr {
+		return ofBots.Of(d).EachOver("last_over_time", promql.Interval).Max(rules.BudgetName, currency)
+	}
+	spent := budgets(rules.BudgetSpent)
+	total := lastInStep(b.of(collectors.LLMMonthCost).Now().Sum(currency))
+	return b.lines("Month-to-date cost", "Cost of LLM calls since the start of the calendar month in the exporter's time zone. If the "+
+		"Prometheus rules define budgets, the chart shows the cost of each budget instead of the total for its currency.\n\n"+
+		"- **Budget** (dashed orange): the monthly amount.\n"+
+		"- **Forecast** (dashed purple): the cost at the end of the month if spending continues at the rate of the last 7 days. "+
+		"It appears from the 8th day of the month.\n\n"+
+		"A budget is always shown whole, so only the Bot filter applies to it.").
+		series("spent, {{budget}}", spent).
+		series("forecast, {{budget}}", budgets(rules.BudgetForecast), dashedIn(second)...).
+		series("budget, {{budget}}", budgets(rules.BudgetAmount), dashedIn(negative)...).
+		series("spent, {{currency}}", total.Unless(spent, currency)).
+		set(unit(unitPlain)).chart(withoutFill).watchedBy("BotBudgetRunningOut", "BotBudgetExceeded").noValue(noCost)
+}
