@@ -36,15 +36,14 @@ func (b *board) kpi(k collectors.KPI) *panel {
 	now := b.total(k)
 	before := reliable.KPI(k, promql.Range, compareOffset)
 	p.set(units[k.Unit]...)
-	switch k.Unit {
-	case collectors.UnitCount: // Prometheus's estimates have fractions, with which the displayed numbers would not add up
+	if k.Unit == collectors.UnitCount { // Prometheus's estimates have fractions, with which the displayed numbers would not add up
 		now = now.Func("round")
 		before = before.Func("round")
-	case collectors.UnitRatio: // in percent, so that the difference is in percentage points
+	}
+	if k.Unit == collectors.UnitRatio { // in percent, so that the difference is in percentage points
 		now = inPercent(now)
 		before = inPercent(before)
 		p.set(unit(unitPercent)).override("byName", changeLine, unit(unitPoints))
-	default:
 	}
 	// The name of the earlier value varies, so no override can match it.
 	p.instant(thisPeriod, now).instant(comparedWith, before).set(color(neutral)).

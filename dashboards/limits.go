@@ -51,7 +51,7 @@ func (b *board) limitOf(k collectors.KPI) (limit, bool) {
 // isFinite reports whether JSON can encode a threshold.
 func isFinite(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }
 
-// complement converts the thresholds of a share to those of the rest.
+// complement subtracts each threshold from 1, for the opposite share.
 func complement(l rules.Limit) rules.Limit {
 	l.At = 1 - l.At
 	l.Overrides = slices.Clone(l.Overrides)
