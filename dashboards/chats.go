@@ -57,7 +57,7 @@ func (b *board) repeatContactRate() *panel {
 			"to come back.\n\n"+
 			"The panel assumes the default of the exporter's setting chats.recontact_window. With another value, it counts the repeat "+
 			"contacts within that time, but the title and the 3 days stay the same.").
-		instant("", share.Func("clamp_max", 1).AndAny(b.allBots().Of(collectors.ChatsStarted).Ago(begin).Each())).
+		instant("", share.Func("clamp_max", 1).AndAny(b.of(collectors.ChatsStarted).Ago(begin).EachOver("last_over_time", recentWindow))).
 		set(unit(unitShare), decimals(1)).noValue("Requires 10 days of data")
 }
 

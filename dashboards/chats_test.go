@@ -26,3 +26,16 @@ func TestRepeatContactRateCountsReturningUsers(t *testing.T) {
 		})
 	}
 }
+
+// A new bot's repeat contacts would be divided by the chats of only a few days.
+func TestRepeatContactRateNeedsTenDaysOfTheSelectedBot(t *testing.T) {
+	var history promtest.History
+	for _, name := range []string{"started", "outcome", "recontacted"} {
+		history.Load(t, time.Hour, fmt.Sprintf(`bot_chats_%s_total{bot="old",outcome="contained"} 0+10x264`, name))
+		history.Load(t, time.Hour, fmt.Sprintf(`bot_chats_%s_total{bot="new",outcome="contained"} _x144 0+10x120`, name))
+	}
+	query := newBoard(Defaults(), chatsModule(), nil).repeatContactRate().Queries()[0].Expr
+	end := time.Unix(0, 0).Add(264 * time.Hour)
+	require.Len(t, history.At(t, view.Fill(selectBots(query, "old")), end), 1)
+	require.Empty(t, history.At(t, view.Fill(selectBots(query, "new")), end))
+}

@@ -139,7 +139,7 @@ func (p *panel) withScaledThresholds(k collectors.KPI, scale axisScale) *panel {
 	}
 	l.Critical /= float64(scale)
 	p.limitLine(l)
-	if len(l.alerts) == 0 {
+	if l.colorOnly {
 		*p.Description += "\n\nThe dashed orange line is the critical threshold."
 	} else {
 		*p.Description += alertThresholdNote

@@ -16,6 +16,7 @@ const minSampleSize = collectors.MinSampleSize
 type limit struct {
 	Limit
 	lowIsBad  bool
+	colorOnly bool // no alert has these thresholds
 	alerts    []string
 	overrides []rules.OverriddenLimit
 	minCount  float64 // smallest sample for which a table shows a ratio
@@ -42,8 +43,10 @@ func (b *board) limitOf(k collectors.KPI) (limit, bool) {
 	switch k.Name {
 	case collectors.Containment.Name:
 		l.Limit = b.cfg.Thresholds.Containment
+		l.colorOnly = true
 	case collectors.ResponseRate.Name:
 		l.Limit = b.cfg.Thresholds.CSATResponseRate
+		l.colorOnly = true
 	}
 	return l, l.Critical != 0 && isFinite(l.Warning+l.Critical)
 }

@@ -72,7 +72,7 @@ func llmBoard(b *board) {
 	shared := sharedPanelsFor(b)
 	errorRate := b.errorRateChart("Error rate by bot and model", "Percentage of LLM calls that failed, for each bot, provider and model.",
 		collectors.FailedLLMCalls, providerModel...).noValue("No failed LLM calls").withWidth(8)
-	b.line(chartHeight, slices.Concat([]*panel{errorRate}, ofType(shared, "timeseries"), []*panel{b.costChart(), b.monthCostChart()})...)
+	b.line(chartHeight, slices.Concat([]*panel{errorRate}, ofType(shared, "timeseries"), []*panel{b.monthCostChart(), b.costChart()})...)
 	b.line(8,
 		b.errorsChart(),
 		b.lines("LLM latency over time", "The 95th percentile (p95) of LLM call duration, for each provider and model."+estimateNote).

@@ -99,11 +99,14 @@ func binaryOptions(name, left, operator, right string) object {
 	return object{"mode": "binary", "alias": name, "binary": object{"left": left, "operator": operator, "right": right}}
 }
 
-// shareColumn adds a column with the share of one count in another. A row without a result shows 0%,
-// because the exporter has no series for a count until its first event.
+// shareColumn adds a column with the share of one count in another. The table must have a key column
+// for each of the dashboard's filters, because only the denominator applies them.
 func (p *panel) shareColumn(title string, part, whole collectors.Count, fields ...field) *panel {
-	e := p.board.total(collectors.Ratio("", "", part, whole), p.keys...)
-	return p.column(title, e, slices.Concat(units[collectors.UnitRatio], fields, []field{mapped(ifNull("0.0%", plain))})...)
+	b := p.board
+	// The exporter has no series for a count until its first event.
+	none := promql.Number(0).Mul(promql.Rules(b.cfg.matchers()...).Of(part.Series[0].Metric).Each().Sum(p.keys...))
+	parts := b.withoutFilters().Count(part, promql.Range, "", p.keys...).Or(none)
+	return p.column(title, parts.Per(b.total(count(whole), p.keys...)), slices.Concat(units[collectors.UnitRatio], fields)...)
 }
 
 // kpiFields returns the settings for a KPI's unit and threshold colors. It also explains the

@@ -198,3 +198,21 @@ func assertVariablesSelectOneBot(t *testing.T, all []dashboards.Dashboard, whole
 	}
 	require.Greater(t, shown, 300)
 }
+
+func TestSuccessRateIsUnknownWithoutFinishedRuns(t *testing.T) {
+	var past promtest.History
+	for _, series := range []string{
+		`bot_agent_views_total{kind="agent",agent="unfinished"}`, `bot_agent_views_total{kind="agent",agent="failing"}`,
+		`bot_agent_outcomes_total{kind="agent",agent="failing",result="failed"}`,
+	} {
+		past.Load(t, window/2, series+" _ 0 10")
+	}
+	board, table := dashboardPanel(t, "bot-agents", "Most frequently triggered")
+	s := renderer{t: t, board: board, past: past, end: time.Unix(0, 0).Add(window)}
+	style := styleOf(table, "", "Success rate")
+	shown := map[any]string{}
+	for _, row := range s.tableOf(table, s.query).rows {
+		shown[row["Agent or workflow"]] = style.format(row["Success rate"])
+	}
+	require.Equal(t, map[any]string{"unfinished": "–", "failing": "0.0 %"}, shown)
+}

@@ -159,7 +159,7 @@ func TestSegmentTableShowsTheBrokenTenantFirst(t *testing.T) {
 		"tenant-1 | 3000 | 20.0 % | 10.0 % | – | – | – | –", "(all others) | 11 | 18.2 % | 9.1 % | – | – | – | –",
 	})
 	assert.Subset(t, lines(all)[19:], []string{
-		"half of two | 2 | 0.0% | 50.0 % | – | – | – | –", "one of one | 1 | 100.0 % | 0.0% | – | – | – | –",
+		"half of two | 2 | 0.0 % | 50.0 % | – | – | – | –", "one of one | 1 | 100.0 % | 0.0 % | – | – | – | –",
 	}, "tiny segments must come last")
 
 	for _, row := range all.rows {
