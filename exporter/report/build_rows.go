@@ -51,7 +51,7 @@ func (m *builder) addKPI(module string, kpi int) {
 	k := &m.query.KPIs[kpi]
 	row := Row{Module: module, KPI: k.Name, Key: k.Key(), Unit: k.Unit, primary: k.Primary, rolling: k.Windowed()}
 	if row.rolling {
-		window := " (last " + m.query.UserWindow + ")"
+		window := m.query.windowSuffix()
 		row.KPI, row.Key = row.KPI+window, row.Key+window
 	}
 	// Omit the description if it only repeats the KPI's name. Also omit it if an earlier KPI of the

@@ -32,6 +32,9 @@ type Query struct {
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
 }
 
+// windowSuffix returns the text that follows the name of a KPI that counts unique users.
+func (q *Query) windowSuffix() string { return " (last " + q.UserWindow + ")" }
+
 // spansOf returns the time spans for which k is requested.
 func (q *Query) spansOf(k *collectors.KPI) []TimeRange {
 	if hasChartValues(k) {

@@ -149,7 +149,7 @@ func (m *builder) grid(b *collectors.Breakdown, firstKPI int, groups [][]string)
 		}
 		heading := c.Heading
 		if c.KPI.Windowed() {
-			heading += " (last " + m.query.UserWindow + ")"
+			heading += m.query.windowSuffix()
 		}
 		for _, suffix := range furtherLabelValues(groups[i], n, len(c.KPI.GroupBy)) {
 			g.columns = append(g.columns, gridColumn{heading + strings.Join(splitLabels(suffix, 1), " "), c.KPI.Unit})
