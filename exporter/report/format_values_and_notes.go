@@ -67,26 +67,6 @@ func formatInteger(v float64) string {
 	return s
 }
 
-// change formats the difference between the row's value and its previous value. It is in percentage
-// points for ratios, in points for scores, and in percent otherwise. It is computed from the
-// rounded values, so that it matches the numbers that the reader sees.
-func (r *Row) change() string {
-	displayed := func(v float64) float64 { return math.Round(v/precision(r.Unit, v)) * precision(r.Unit, v) }
-	previous := displayed(r.Previous)
-	switch d := displayed(r.Value) - previous; {
-	case math.IsNaN(d) || math.IsInf(d, 0):
-		return ""
-	case r.Unit == collectors.UnitRatio:
-		return formatSigned(100*d, 1) + "\u202fpp"
-	case r.Unit == collectors.UnitScore:
-		return formatSigned(d, 2)
-	case previous == 0:
-		return ""
-	default:
-		return formatSigned(100*d/math.Abs(previous), 0) + "%"
-	}
-}
-
 func formatSigned(v float64, digits int) string {
 	text := strconv.FormatFloat(v, 'f', digits, 64)
 	if zero := strconv.FormatFloat(0, 'f', digits, 64); text == zero || text == "-"+zero {
@@ -195,13 +175,8 @@ func (r *Report) describeGap(gap TimeRange) string {
 	}
 }
 
-// notes returns the remarks that explain how to read the report.
-func (r *Report) notes() []string {
-	list := []string{fmt.Sprintf("Dates and times are in the %s time zone. Long lists show only the %d largest items.",
-		r.Period.From.Location(), maxListItems)}
-	if !r.startsWithFile() {
-		list[0] += ` "pp" means percentage points.`
-	}
+// notes returns the remarks about the report's data.
+func (r *Report) notes() (list []string) {
 	if r.result.Estimated {
 		list = append(list, "The values are estimates from Prometheus, so small counts can be slightly off.")
 	}

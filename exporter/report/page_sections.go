@@ -228,9 +228,7 @@ func (b *pageBuilder) listTable(rows []Row) tableView {
 
 // notes returns the remarks at the end of the page.
 func (b *pageBuilder) notes() []string {
-	// The page can expand its lists, so the limit of the text table does not apply.
-	list := b.Report.notes()
-	list[0] = strings.Replace(list[0], fmt.Sprintf(" Long lists show only the %d largest items.", maxListItems), "", 1)
+	list := append([]string{b.conventionsNote()}, b.Report.notes()...)
 	if _, missing := b.comparisonGap(); !missing && !b.startsWithFile() {
 		list = append(list,
 			`A change is marked "better" or "worse" only if it is statistically significant. Only rates and scores are tested.`)

@@ -87,7 +87,7 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 	}
 	require.Equal(t, "2026-12-07 4 1\n2026-12-08 5 –\n2026-12-09 6 3\n", text)
 	require.Equal(t, "The previous period is 4 to 6 December 2026.", r.comparisonNote())
-	require.Equal(t, "Some previous values are missing, because there are no events from 5 December 2026, 00:00 to 6 December 2026, 00:00.", r.notes()[1])
+	require.Equal(t, "Some previous values are missing, because there are no events from 5 December 2026, 00:00 to 6 December 2026, 00:00.", r.notes()[0])
 }
 
 // partialSource wraps a Source and pretends that it has data only for the listed time ranges.

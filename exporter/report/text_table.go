@@ -37,7 +37,8 @@ func (r *Report) Table(w io.Writer) error {
 	lines = append(lines, descriptions...)
 	out := bufio.NewWriter(w)
 	fmt.Fprintln(out, r.title())
-	for _, note := range append([]string{r.comparisonNote(), r.HistoryNote()}, r.notes()...) {
+	conventions := r.conventionsNote(fmt.Sprintf("Long lists show only the %d largest items.", maxListItems))
+	for _, note := range append([]string{r.comparisonNote(), r.HistoryNote(), conventions}, r.notes()...) {
 		if note != "" {
 			fmt.Fprintln(out, note)
 		}

@@ -1,0 +1,64 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
+
+// difference is the change from a previous value, rounded as it is shown.
+type difference struct {
+	amount float64 // NaN if it is unknown
+	digits int
+	suffix string
+}
+
+// difference returns the change from the row's previous value. It is in percentage points for ratios, in points for
+// scores, and in percent otherwise. It is computed from the rounded values, so that it matches the numbers that the
+// reader sees.
+func (r *Row) difference() difference {
+	previous := roundAsShown(r.Unit, r.Previous)
+	d := difference{amount: roundAsShown(r.Unit, r.Value) - previous}
+	switch r.Unit {
+	case collectors.UnitRatio:
+		d = difference{100 * d.amount, 1, "\u202fpp"}
+	case collectors.UnitScore:
+		d.digits = 2
+	default:
+		d = difference{100 * d.amount / math.Abs(previous), 0, "%"}
+	}
+	if !isKnown(d.amount) {
+		return difference{amount: math.NaN()}
+	}
+	scale := math.Pow10(d.digits)
+	d.amount = math.RoundToEven(d.amount*scale) / scale
+	return d
+}
+
+func roundAsShown(u collectors.Unit, v float64) float64 {
+	return math.Round(v/precision(u, v)) * precision(u, v)
+}
+
+// change formats the row's difference. It returns "" if the difference is unknown.
+func (r *Row) change() string {
+	d := r.difference()
+	if !isKnown(d.amount) {
+		return ""
+	}
+	return formatSigned(d.amount, d.digits) + d.suffix
+}
+
+// isCompared reports whether the report shows previous values and changes.
+func (r *Report) isCompared() bool { return !r.startsWithFile() }
+
+// conventionsNote explains the report's times and units. It includes the given sentences, which apply to only one format.
+func (r *Report) conventionsNote(ofFormat ...string) string {
+	sentences := []string{fmt.Sprintf("Dates and times are in the %s time zone.", r.Period.From.Location())}
+	sentences = append(sentences, ofFormat...)
+	if r.isCompared() {
+		sentences = append(sentences, `"pp" means percentage points.`)
+	}
+	return strings.Join(sentences, " ")
+}
