@@ -7,7 +7,7 @@
 //     (event_replay_source.go).
 //  3. Make arranges the values in a Sheet (build_rows.go), which is rendered by csv.go, json.go, text_table.go or html.go.
 //     A detailed report also has the breakdowns that the modules declare (tables.go).
-//  4. The table and the HTML page start with a one-page summary by bot (summary_page.go, money_saved.go).
+//  4. The table and the HTML page start with a one-page summary by bot (summary_page.go, significant_changes.go, money_saved.go).
 //
 // KPI definitions come from the catalog in package collectors. Both sources must give the same report for the same events, and a
 // period with incomplete data must never be compared with a complete period.

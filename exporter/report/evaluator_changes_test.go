@@ -15,6 +15,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
+const evaluatorChangesTitle = "Significantly changed evaluation scores"
+
 // scoring describes the scores that an evaluator gives to a bot on one day.
 type scoring struct {
 	day            int // of November 2026; the report compares the 9th to 15th with the week before
@@ -47,9 +49,9 @@ func scoreReport(t *testing.T, cfg collectors.Config, list []scoring) *Report {
 
 func linesByTitle(r *Report) map[string][]string {
 	blocks := map[string][]string{}
-	for _, b := range r.summary() {
+	for _, b := range summaryTables(r) {
 		blocks[b.Title] = nil
-		for _, l := range b.Lines {
+		for _, l := range cellTexts(b) {
 			blocks[b.Title] = append(blocks[b.Title], strings.Join(l, " "))
 		}
 	}

@@ -51,7 +51,7 @@ func TestMoneySavedNeedsTheEarlierChats(t *testing.T) {
 	source := hourly("2026-11-08 00:00:00", "2026-11-16 01:00:00")
 	source.Expired = func() bool { return true }
 	r := makeCharted(t, source, Options{Period: parsePeriod(t, "2026-11-09", "2026-11-15"), Value: ChatValue{4, "EUR"}})
-	require.Empty(t, r.moneySaved().Lines)
+	require.Empty(t, r.moneySaved().Rows)
 	require.Contains(t, r.moneySaved().Note, "without the events before 8 November 2026, 00:00")
 }
 

@@ -162,7 +162,7 @@ func TestLastChatsCountInThePeriodInWhichTheFileEnds(t *testing.T) {
 	l.exchange(start.Add(230*time.Second), "shop", "last", event.Event{Kind: event.FeedbackGiven, Message: "m", Rating: event.Negative})
 	r := l.report(t, func(_ *Events, o *Options) { *o = o.Charted() })
 	requireValues(t, r, map[string]string{"Chats": "73", "Containment rate": "1", "Unique users (last 1d)": "73"})
-	require.Equal(t, []string{"Net savings in EUR", "288.00"}, r.moneySaved().Lines[0], "the badly rated chat adds no value")
+	require.Equal(t, []string{"Net savings in EUR", "288.00"}, cellTexts(r.moneySaved())[0], "the badly rated chat adds no value")
 }
 
 func TestShortenedPeriodIncludesTheLastChat(t *testing.T) {
@@ -197,12 +197,12 @@ func TestWholeFileHasNoComparison(t *testing.T) {
 func TestSummaryCountsAllUsersOnlyIfNoEventsPrecedeThePeriod(t *testing.T) {
 	whole := questionsAndAnswers().report(t, nil)
 	bots := whole.botTable(1)
-	require.Equal(t, []string{"Users in the period", "3"}, []string{bots.Columns[1], bots.Lines[0][1]})
+	require.Equal(t, []string{"Users in the period", "3"}, []string{bots.Columns[1].Name, bots.Rows[0][1].Text})
 	require.Contains(t, render(t, whole.CSV), "Users,Users seen for the first time,count,3,")
 
 	lastDay := logStart.AddDate(0, 0, 2)
 	bots = questionsAndAnswers().report(t, func(_ *Events, o *Options) { o.Period = PeriodOf(lastDay, lastDay, time.UTC) }).botTable(1)
-	require.Equal(t, []string{"Unique users (last 1d)", "2"}, []string{bots.Columns[1], bots.Lines[0][1]})
+	require.Equal(t, []string{"Unique users (last 1d)", "2"}, []string{bots.Columns[1].Name, bots.Rows[0][1].Text})
 }
 
 func TestNotesAboutTheInputAreTextInHTMLOnly(t *testing.T) {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
@@ -29,7 +30,7 @@ func TestFilterGivesTheReportOfTheMatchingEvents(t *testing.T) {
 		got, err := Make(t.Context(), simulated(3, 20, nil), o)
 		require.NoError(t, err)
 		require.Equal(t, render(t, want.CSV), render(t, got.CSV), filter)
-		require.Equal(t, want.summary(), got.summary(), filter)
+		require.Equal(t, fmt.Sprint(summaryTables(want)), fmt.Sprint(summaryTables(got)), filter)
 		require.Contains(t, render(t, got.Table), "Sunday, 22 March 2026, "+filter.describe()+"\n")
 	}
 }

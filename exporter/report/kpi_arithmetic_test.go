@@ -241,12 +241,12 @@ func TestSummaryDoesNotDenyASignificantTotal(t *testing.T) {
 	}
 	r, err := Make(t.Context(), source, Options{Period: p, By: []string{"bot"}})
 	require.NoError(t, err)
-	require.Contains(t, r.significantChanges()[0].Note, "No rate or score of any bot changed")
+	require.Contains(t, r.significantChanges().noChangeNote, "No rate or score of any bot changed")
 
 	r.By = nil
 	r.Rows = []Row{{KPI: "Containment rate", Value: 0.84, Previous: 0.8}}
 	require.Equal(t, "better", r.verdict(&r.Rows[0]))
-	require.Contains(t, r.significantChanges()[0].Note, "Only the totals of all bots changed")
+	require.Contains(t, r.significantChanges().noChangeNote, "Only the totals of all bots changed")
 }
 
 func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
@@ -292,12 +292,12 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 	r.Rows = nil // render only the summary
 	displayed := displayedRows(t, r)
 
-	blocks := r.summary()
+	blocks := summaryTables(r)
 	require.Len(t, blocks, len(want))
 	for _, b := range blocks {
 		t.Run(b.Title, func(t *testing.T) {
 			var names, wantNames []string
-			for _, line := range b.Lines {
+			for _, line := range cellTexts(b) {
 				names = append(names, line[0])
 			}
 			for _, line := range want[b.Title] {

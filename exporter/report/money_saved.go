@@ -60,11 +60,12 @@ func (v periodValues) ifKnown() periodValues {
 // moneySaved returns the "Money saved" section of the summary page. The saving is the value of the
 // chats that needed no human agent, had no repeat contact and were not rated badly, minus the LLM
 // cost. Costs in other currencies are listed separately and are not subtracted.
-func (r *Report) moneySaved() block {
-	b := block{Title: "Money saved", Columns: append([]string{""}, r.columns("value", "previous", "change")...)}
+func (r *Report) moneySaved() Table {
+	t := comparisonTable("Money saved", r.isCompared())
+	t.fixedOrder = true
 	_, missing := r.comparisonGap()
 	if r.result.expired.isWrong(&collectors.ChatsWithoutRecontact, r.Period.TimeRange, 0) {
-		return block{Title: b.Title, Note: "Unknown, because repeat contacts cannot be identified without the " + r.expiredEvents().Name + "."}
+		return Table{Title: t.Title, Note: "Unknown, because repeat contacts cannot be identified without the " + r.expiredEvents().Name + "."}
 	}
 	missing = missing || r.result.expired.isWrong(&collectors.ChatsWithoutRecontact, r.Period.Previous(r.Period.TimeRange), 0)
 	add := func(name string, u collectors.Unit, v periodValues) {
@@ -72,7 +73,7 @@ func (r *Report) moneySaved() block {
 		if missing {
 			row.Previous = math.NaN()
 		}
-		b.Lines = append(b.Lines, append([]string{name}, r.columns(FormatValue(u, row.Value), FormatValue(u, row.Previous), row.change())...))
+		t.addComparison(name, &row)
 	}
 	chats, costs, own := r.totals(collectors.ChatsWithoutRecontact)[""], r.totals(collectors.Cost), r.value.Currency
 	maps.DeleteFunc(costs, func(_ string, v periodValues) bool { return v[1] == 0 && (missing || v[0] == 0) })
@@ -107,8 +108,8 @@ func (r *Report) moneySaved() block {
 			add(line.name, collectors.UnitCount, line.values)
 		}
 	}
-	b.Note = r.moneySavedNote(foreign)
-	return b
+	t.Note = r.moneySavedNote(foreign)
+	return t
 }
 
 // moneySavedNote explains the net savings. foreign lists the currencies whose costs are not subtracted.
@@ -146,7 +147,11 @@ func formatWindow(window time.Duration) string {
 // currency, or by "" if the KPI is not a list. It reads the source's result, because the report's
 // rows omit items that occur only in the previous period.
 func (r *Report) totals(k collectors.KPI) map[string]periodValues {
-	kpi := slices.IndexFunc(r.perBot, func(b kpiByBot) bool { return b.Name == k.Name })
+	i := slices.IndexFunc(r.perBot, func(b kpiByBot) bool { return b.Name == k.Name })
+	if i < 0 {
+		return nil
+	}
+	kpi := r.perBot[i].index
 	var cells []cell
 	for c := range r.result.Summary.values {
 		if c.kpi == kpi && c.span < len(periodValues{}) {

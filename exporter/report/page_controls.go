@@ -79,3 +79,10 @@ func (c Controls) url(format string) string {
 	}
 	return "report?" + query.Encode()
 }
+
+// urlOfBot returns the address of a bot's page for the selected period and channel.
+func (v *controlsView) urlOfBot(bot string) string {
+	request := v.request
+	request.Bot = bot
+	return request.url("")
+}

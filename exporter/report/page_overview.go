@@ -2,7 +2,6 @@ package report
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -16,7 +15,7 @@ type overview struct {
 	Highlights []highlight
 	Charts     []*chart
 	Releases   string      // the legend of the release marks
-	Tables     []tableView // the other blocks of the summary, such as the alerts and the bots
+	Tables     []tableView // the tables of the summary, such as the alerts and the bots
 }
 
 // card shows a main KPI. It has several figures if the KPI is a list or the report is grouped.
@@ -24,12 +23,6 @@ type card struct {
 	Name, Hint, Target string
 	Figures            []figure
 	More               int // the number of figures that only the KPI's section shows
-}
-
-// changeList lists the significant changes that have the same verdict.
-type changeList struct {
-	Title, Verdict, Note string
-	Figures              []figure // ID is the target of the link
 }
 
 // highlight names the largest item of a list, or the worst row of a table.
@@ -51,29 +44,16 @@ func (b *pageBuilder) overview() *overview {
 			o.Cards, charted = append(o.Cards, b.card(rows)), append(charted, rows)
 		}
 	}
-	for _, block := range b.summary() {
-		switch block.Title {
-		case "Significantly worse":
-			o.Changes = append(o.Changes, b.changeList("What got worse", "worse", block))
-		case "Significantly better":
-			o.Changes = append(o.Changes, b.changeList("What got better", "better", block))
-		case evaluatorChangesTitle:
-			o.Changes = append(o.Changes, evaluatorChangeList(block))
-		case "Significant changes":
-			o.Changes = append(o.Changes, changeList{Title: "What got worse or better", Note: block.Note})
-		default:
-			o.Tables = append(o.Tables, b.summaryTable(block))
-		}
-	}
-	if len(o.Changes) == 1 && o.Changes[0].Verdict == "better" && o.Changes[0].Note == "" {
-		o.Changes = slices.Insert(o.Changes, 0, changeList{Title: "What got worse", Note: "No rate or score got significantly worse."})
+	summary := b.summary()
+	o.Changes = b.changeLists(&summary)
+	for i := range summary.tables {
+		o.Tables = append(o.Tables, b.summaryTable(&summary.tables[i]))
 	}
 	// The remaining charts show when the most significant changes happened.
-	for _, list := range o.Changes {
-		for i := range list.Figures {
-			if rows := b.rowsOf(list.Figures[i].Name); rows != nil {
-				charted = append(charted, rows)
-			}
+	changes := slices.Concat(summary.worse.changes, summary.better.changes)
+	for i := range changes {
+		if rows := b.rowsOf(changes[i].KPI); rows != nil {
+			charted = append(charted, rows)
 		}
 	}
 	for _, rows := range charted {
@@ -107,51 +87,13 @@ func (b *pageBuilder) card(rows []Row) card {
 	return c
 }
 
-// changeList converts a block of significantChanges, whose lines start with "BOT: KPI". If only one step of the chart got worse, a
-// phrase such as "on Monday, 7 December" follows.
-func (b *pageBuilder) changeList(title, verdict string, from block) changeList {
-	list := changeList{Title: title, Verdict: verdict, Note: from.Note}
-	for _, line := range from.Lines {
-		cut := strings.LastIndex(line[0], ": ") // The name of a bot can contain a colon.
-		f := figure{Label: line[0][:cut], Name: line[0][cut+2:], Value: line[1], Previous: line[2], Change: newChangeView(line[3], verdict)}
-		name, module := "", ""
-		for _, rows := range b.kpis {
-			if kpi := rows[0].KPI; len(kpi) > len(name) && strings.HasPrefix(f.Name+" ", kpi+" ") {
-				name, module = kpi, rows[0].Module
-			}
-		}
-		if name != "" && !b.isEmptyModule(module) {
-			f.ID, f.Name, f.Note = kpiAnchor(name), name, strings.TrimSpace(f.Name[len(name):])
-		}
-		list.Figures = append(list.Figures, f)
-	}
-	return list
-}
-
-// summaryTable converts a block of the summary. Only the table of bots is sortable, because the other blocks mix units.
-func (b *pageBuilder) summaryTable(from block) tableView {
-	t := Table{Title: from.Title, Note: from.Note}
-	for i, name := range from.Columns {
-		name = cmp.Or(name, "name")
-		t.Columns = append(t.Columns, TableColumn{Name: strings.ToUpper(name[:1]) + name[1:], IsText: i == 0 || name == "started"})
-	}
-	bots := from.Title == "Bots"
-	for _, line := range from.Lines {
-		cells := make([]Cell, len(line))
-		for i, text := range line {
-			if cells[i] = (Cell{text, math.NaN()}); bots && i > 0 {
-				cells[i].Value = leadingNumber(text)
-			}
-		}
-		t.Rows = append(t.Rows, cells)
-	}
-	v := b.tableWithBars(t, 0)
-	v.Sortable = v.Sortable && bots
-	if bots && b.controls != nil {
+// summaryTable returns the view of a table of the summary. On a served page, the name of a bot links to its own page.
+func (b *pageBuilder) summaryTable(t *Table) tableView {
+	v := b.tableWithBars(*t, 0)
+	if t.ofBots && b.controls != nil {
 		for i := range v.Rows {
-			request := b.controls.request
-			request.Bot = v.Rows[i].Cells[0].Text
-			v.Rows[i].Cells[0].URL = request.url("")
+			name := &v.Rows[i].Cells[0]
+			name.URL = b.controls.urlOfBot(name.Text)
 		}
 	}
 	return v

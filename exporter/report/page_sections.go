@@ -13,13 +13,14 @@ import (
 type pageBuilder struct {
 	*Report
 	controls *controlsView
+	compared bool            // the page shows previous values and changes
 	kpis     [][]Row         // the rows of each KPI
 	charted  map[string]bool // the KPIs that already have a trend chart
 	tables   int             // the number of tables so far, for their IDs
 }
 
 func newPageBuilder(r *Report, controls *controlsView) *pageBuilder {
-	return &pageBuilder{Report: r, controls: controls, kpis: r.rowsByKPI(), charted: map[string]bool{}}
+	return &pageBuilder{Report: r, controls: controls, compared: r.isCompared(), kpis: r.rowsByKPI(), charted: map[string]bool{}}
 }
 
 // section is the part of the page that shows one module.
@@ -54,11 +55,11 @@ type changeView struct {
 	Verdict   string // "better" or "worse" if the change is statistically significant, and "" otherwise
 }
 
-func newChangeView(text, verdict string) changeView {
-	c := changeView{Text: text, Verdict: verdict}
-	if strings.HasPrefix(text, "+") {
+func newChangeView(row *Row, verdict string) changeView {
+	c := changeView{Text: row.change(), Verdict: verdict}
+	if amount := row.difference().amount; amount > 0 {
 		c.Direction = "up"
-	} else if strings.HasPrefix(text, "-") {
+	} else if amount < 0 {
 		c.Direction = "down"
 	}
 	return c
@@ -86,7 +87,7 @@ func (b *pageBuilder) sections() (list []section) {
 }
 
 func (b *pageBuilder) section(module string, kpis [][]Row) section {
-	s := section{ID: anchor(module), Title: module, Compared: !b.startsWithFile()}
+	s := section{ID: anchor(module), Title: module, Compared: b.compared}
 	for _, rows := range kpis {
 		first := &rows[0]
 		if first.description != "" && !first.unknown() {
@@ -154,7 +155,7 @@ func (b *pageBuilder) figures(rows []Row) []figure {
 		row := &rows[i]
 		list[i] = figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
 			Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
-			Change: newChangeView(row.change(), b.verdict(row))}
+			Change: newChangeView(row, b.verdict(row))}
 	}
 	list[0].ID = kpiAnchor(rows[0].KPI)
 	if len(rows) == 1 && rows[0].unknown() {
@@ -171,29 +172,6 @@ func (r *Row) label() string {
 	return strings.Trim(strings.Join(r.Group, ", ")+": "+r.Item, ": ")
 }
 
-// verdict returns "better" or "worse" if the row's change is statistically significant, and "" otherwise. The sample sizes are known
-// only by bot, so a row of another grouping has no verdict.
-func (r *Report) verdict(row *Row) string {
-	i := slices.IndexFunc(r.perBot, func(k kpiByBot) bool { return k.Name == row.KPI && isTested(&k.KPI) })
-	if i < 0 || row.Item != "" || len(r.By) > 0 && !slices.Equal(r.By, []string{"bot"}) {
-		return ""
-	}
-	var cases, casesBefore float64
-	for n := range r.perBot[i+1].rows { // see summaryKPIs
-		if sample := &r.perBot[i+1].rows[n]; len(row.Group) == 0 || slices.Equal(sample.Group, row.Group) {
-			cases, casesBefore = cases+zeroIfUnknown(sample.Value), casesBefore+zeroIfUnknown(sample.Previous)
-		}
-	}
-	switch score := r.perBot[i].Significance(row.Value, row.Previous, cases, casesBefore); {
-	case math.IsNaN(score) || math.Abs(score) < 1:
-		return ""
-	case score > 0 == r.perBot[i].LowIsBad:
-		return "better"
-	default:
-		return "worse"
-	}
-}
-
 func isKnown(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }
 
 func zeroIfUnknown(v float64) float64 {
@@ -205,10 +183,7 @@ func zeroIfUnknown(v float64) float64 {
 
 // listTable returns the table of a KPI that is a list, ordered by group. Items without a natural order are sorted by size.
 func (b *pageBuilder) listTable(rows []Row) tableView {
-	t := Table{Title: rows[0].KPI, Columns: []TableColumn{{Name: "Name", IsText: true}}}
-	for _, name := range b.columns("Value", "Previous", "Change") {
-		t.Columns = append(t.Columns, TableColumn{Name: name})
-	}
+	t := comparisonTable(rows[0].KPI, b.compared)
 	rows = slices.Clone(rows)
 	ranked := slices.ContainsFunc(rows, func(row Row) bool { return row.rank > 0 })
 	slices.SortStableFunc(rows, func(x, y Row) int {
@@ -218,10 +193,7 @@ func (b *pageBuilder) listTable(rows []Row) tableView {
 		return cmp.Compare(y.Value, x.Value)
 	})
 	for i := range rows {
-		row := &rows[i]
-		cells := []Cell{{row.label(), math.NaN()}, {FormatValue(row.Unit, row.Value), row.Value},
-			{FormatValue(row.Unit, row.Previous), row.Previous}, {row.change(), leadingNumber(row.change())}}
-		t.Rows = append(t.Rows, cells[:len(t.Columns)])
+		t.addComparison(rows[i].label(), &rows[i])
 	}
 	return b.tableWithBars(t, 1)
 }
@@ -229,7 +201,7 @@ func (b *pageBuilder) listTable(rows []Row) tableView {
 // notes returns the remarks at the end of the page.
 func (b *pageBuilder) notes() []string {
 	list := append([]string{b.conventionsNote()}, b.Report.notes()...)
-	if _, missing := b.comparisonGap(); !missing && !b.startsWithFile() {
+	if _, missing := b.comparisonGap(); !missing && b.compared {
 		list = append(list,
 			`A change is marked "better" or "worse" only if it is statistically significant. Only rates and scores are tested.`)
 	}

@@ -46,7 +46,7 @@ func (b *pageBuilder) table(t Table) tableView { return b.tableWithBars(t, len(t
 func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 	b.tables++
 	rows := t.Rows[:min(len(t.Rows), maxListRows)]
-	v := tableView{ID: "table-" + strconv.Itoa(b.tables), Title: t.Title, Columns: t.Columns, Sortable: len(rows) > 1,
+	v := tableView{ID: "table-" + strconv.Itoa(b.tables), Title: t.Title, Columns: t.Columns, Sortable: len(rows) > 1 && !t.fixedOrder,
 		Note: strings.TrimSpace(t.Note + " " + truncationNote("first rows", len(rows), len(t.Rows)))}
 	switch {
 	case len(t.Columns) > 6:
@@ -74,7 +74,10 @@ func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 		// The control that expands a table takes as much room as a row, so it never hides a single row.
 		view := rowView{Folded: i >= visibleRows && len(rows) > visibleRows+1 && !leaders[i]}
 		for column, cell := range row {
-			c := cellView{Text: cell.Text, IsText: t.Columns[column].IsText, Value: formatPlain(cell.Value)}
+			c := cellView{Text: cell.Text, IsText: t.Columns[column].IsText}
+			if !t.fixedOrder {
+				c.Value = formatPlain(cell.Value)
+			}
 			if len(rows) > 1 && largest[column] > 0 {
 				c.Bar = roundToTenth(longestBar * max(0, zeroIfUnknown(cell.Value)) / largest[column])
 			}
@@ -84,16 +87,6 @@ func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 	}
 	for _, o := range t.Outliers {
 		v.Rows[o.Row].Cells[o.Column].Worse = true
-	}
-	return v
-}
-
-// leadingNumber returns the number at the start of a formatted value, or NaN if there is none.
-func leadingNumber(text string) float64 {
-	text = strings.NewReplacer("\u202f", "", "±", "").Replace(text)
-	v, err := strconv.ParseFloat(strings.TrimSuffix(text, strings.TrimLeft(text, "+-.0123456789")), 64)
-	if err != nil {
-		return math.NaN()
 	}
 	return v
 }

@@ -121,8 +121,8 @@ func TestOnlySignificantChangesHaveAVerdict(t *testing.T) {
 
 func TestShortDeteriorationLinksToItsKPI(t *testing.T) {
 	r := simulatedPage(t)
-	line := []string{"eu: shop: LLM error rate at 09:00 on 23 March", "9.0%", "1.0%", "+8.0 pp"}
-	f := newPageBuilder(r, nil).changeList("What got worse", "worse", block{Lines: [][]string{line}}).Figures[0]
+	outage := change{Row: Row{KPI: "LLM error rate", Group: []string{"eu: shop"}}, when: "at 09:00 on 23 March"}
+	f := newPageBuilder(r, nil).changeList("What got worse", "worse", changeGroup{changes: []change{outage}}).Figures[0]
 	require.Equal(t, []string{"eu: shop", "LLM error rate", "at 09:00 on 23 March"}, []string{f.Label, f.Name, f.Note})
 	require.Contains(t, render(t, r.HTML), `<tr id="`+f.ID+`">`)
 }

@@ -160,7 +160,7 @@ func (s recordingSource) Read(ctx context.Context, q *Query) (*Result, error) {
 
 // dumpReport returns the entire content of a report as text.
 func dumpReport(r *Report) string {
-	return strings.ReplaceAll(fmt.Sprintf("%s\n%v\n%+v\n%+v", r.comparisonNote(), r.notes(), r.summary(), r.Rows), "} {", "}\n{")
+	return strings.ReplaceAll(fmt.Sprintf("%s\n%v\n%+v\n%+v", r.comparisonNote(), r.notes(), summaryTables(r), r.Rows), "} {", "}\n{")
 }
 
 // The test runs twice. The second run simulates replicated exporters and a server that aligns range

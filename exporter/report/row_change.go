@@ -50,6 +50,27 @@ func (r *Row) change() string {
 	return formatSigned(d.amount, d.digits) + d.suffix
 }
 
+// comparisonTable returns a table without rows for addComparison. If compared is not set, the table has no columns for the
+// previous value and the change.
+func comparisonTable(title string, compared bool) Table {
+	t := Table{Title: title, Columns: []TableColumn{{Name: "Name", IsText: true}, {Name: "Value"}}}
+	if compared {
+		t.Columns = append(t.Columns, TableColumn{Name: "Previous"}, TableColumn{Name: "Change"})
+	}
+	return t
+}
+
+// addComparison adds a row with the given name to a comparisonTable.
+func (t *Table) addComparison(name string, row *Row) {
+	cells := []Cell{
+		textCell(name),
+		{FormatValue(row.Unit, row.Value), row.Value},
+		{FormatValue(row.Unit, row.Previous), row.Previous},
+		{row.change(), row.difference().amount},
+	}
+	t.Rows = append(t.Rows, cells[:len(t.Columns)])
+}
+
 // isCompared reports whether the report shows previous values and changes.
 func (r *Report) isCompared() bool { return !r.startsWithFile() }
 

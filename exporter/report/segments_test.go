@@ -184,14 +184,10 @@ func TestPrometheusAndEventsGiveSameSegmentsAsText(t *testing.T) {
 	require.Equal(t, tableLines(want, "Segments"), tableLines(have, "Segments"))
 }
 
-// The summary has one sample size for each bot, whereas a list has several rows for each bot.
 func TestListOfRatiosIsNotTestedForChanges(t *testing.T) {
 	byOutcome := collectors.Containment
 	byOutcome.GroupBy = collectors.ChatsOutcome.Labels[2:3]
-	r := &Report{result: &Result{}}
-	for _, k := range summaryKPIs([]*collectors.Module{{KPIs: []collectors.KPI{byOutcome}}}, ChatValue{}).KPIs {
-		row := Row{Group: []string{"shop"}, Value: 0.9, Previous: 0.1}
-		r.perBot = append(r.perBot, kpiByBot{k, slices.Repeat([]Row{row}, 1+len(k.GroupBy))})
-	}
-	require.Empty(t, r.significantChanges()[0].Lines)
+	kpis := summaryKPIs([]*collectors.Module{{KPIs: []collectors.KPI{byOutcome}}}, ChatValue{}).KPIs
+	require.Len(t, kpis, 1, "the summary requests no sample sizes")
+	require.False(t, isTested(&kpis[0]))
 }

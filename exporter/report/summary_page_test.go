@@ -28,7 +28,25 @@ func (s alertSource) Read(ctx context.Context, q *Query) (*Result, error) {
 	return a, err
 }
 
-// summaryText returns the text of each block of the summary page, keyed by title.
+// cellTexts returns the text of each cell of a table.
+func cellTexts(table Table) (lines [][]string) {
+	for _, row := range table.Rows {
+		var line []string
+		for _, cell := range row {
+			line = append(line, cell.Text)
+		}
+		lines = append(lines, line)
+	}
+	return lines
+}
+
+// summaryTables returns all sections of a report's summary.
+func summaryTables(r *Report) []Table {
+	s := r.summary()
+	return s.asTables()
+}
+
+// summaryText returns the text of each section of the summary page, keyed by title.
 func summaryText(t *testing.T, from Source, first, last string, v ChatValue) map[string]string {
 	t.Helper()
 	p, err := ParsePeriod(first, last, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
@@ -36,9 +54,9 @@ func summaryText(t *testing.T, from Source, first, last string, v ChatValue) map
 	r, err := Make(t.Context(), from, Options{Period: p, Value: v})
 	require.NoError(t, err)
 	blocks := map[string]string{}
-	for _, b := range r.summary() {
+	for _, b := range summaryTables(r) {
 		var lines []string
-		for _, l := range b.Lines {
+		for _, l := range cellTexts(b) {
 			lines = append(lines, strings.ReplaceAll(strings.Join(l, " | "), "\u202f", " "))
 		}
 		blocks[b.Title] = strings.Join(lines, "\n") + b.Note

@@ -26,6 +26,8 @@ type Table struct {
 	WorstFirst          bool      // the rows are sorted by a rate, worst first
 	Outliers            []Outlier // in the order of the rows; nil unless WorstFirst is set
 	allRows             int       // the number of rows before the table was cut to maxTableRows
+	fixedOrder          bool      // readers cannot sort the rows, as in a table that mixes units
+	ofBots              bool      // the first column holds the names of bots
 }
 
 // TableColumn describes a column of a Table.
@@ -39,6 +41,8 @@ type Cell struct {
 	Text  string  // the value as it is shown
 	Value float64 // the value for sorting and for bars; NaN if it is unknown or the column is text
 }
+
+func textCell(text string) Cell { return Cell{text, math.NaN()} }
 
 // CSV writes the report like [Sheet.CSV], followed by the rows of the breakdowns.
 func (r *Report) CSV(w io.Writer) error { return r.withBreakdowns().CSV(w) }
@@ -222,7 +226,7 @@ func (g *grid) table(module string) Table {
 		var cells []Cell
 		for i, value := range splitLabels(row.item, len(g.labels)) {
 			name := collectors.KPI{GroupBy: g.labels[i : i+1]}.ItemName([]string{value})
-			cells = append(cells, Cell{Text: cmp.Or(name, None), Value: math.NaN()})
+			cells = append(cells, textCell(cmp.Or(name, None)))
 		}
 		for i, v := range row.values {
 			cells = append(cells, Cell{Text: FormatValue(g.columns[i].unit, v), Value: v})

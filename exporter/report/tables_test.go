@@ -180,6 +180,6 @@ func TestShortOutageIsListedAsWorse(t *testing.T) {
 		r := l.report(t, func(_ *Events, o *Options) {
 			*o = Options{Period: parsePeriod(t, "2026-03-09", "2026-03-15")}.Charted()
 		})
-		require.Equal(t, want, strings.Join(slices.Concat(r.significantChanges()[0].Lines...), "|"))
+		require.Equal(t, want, strings.Join(slices.Concat(cellTexts(summaryTables(r)[0])...), "|"))
 	}
 }

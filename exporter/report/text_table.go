@@ -15,7 +15,7 @@ import (
 // list the worst row first. Each module then has a section with its values and their descriptions.
 func (r *Report) Table(w io.Writer) error {
 	var lines, descriptions [][]string
-	module := ""
+	module, compared := "", r.isCompared()
 	tables := slices.DeleteFunc(slices.Clone(r.Tables), func(t Table) bool { return !t.WorstFirst })
 	rows := slices.Concat(r.rowsByKPI()...)
 	for i := range rows {
@@ -26,9 +26,9 @@ func (r *Report) Table(w io.Writer) error {
 		if row.Module != module {
 			module = row.Module
 			lines, descriptions = append(lines, descriptions...), nil
-			lines = append(lines, nil, r.line(strings.ToUpper(module), r.By, "value", "previous", "change"))
+			lines = append(lines, nil, r.line(strings.ToUpper(module), r.By, compared, "value", "previous", "change"))
 		}
-		lines = append(lines, r.line("  "+truncateName(row.Name()), row.Group,
+		lines = append(lines, r.line("  "+truncateName(row.Name()), row.Group, compared,
 			FormatValue(row.Unit, row.Value), FormatValue(row.Unit, row.Previous), row.change()))
 		if row.description != "" {
 			descriptions = append(descriptions, []string{"  " + row.KPI + ": " + row.description})
@@ -43,30 +43,50 @@ func (r *Report) Table(w io.Writer) error {
 			fmt.Fprintln(out, note)
 		}
 	}
-	for _, b := range r.summary() {
-		page := [][]string{nil, append([]string{strings.ToUpper(b.Title)}, b.Columns[min(1, len(b.Columns)):]...)}
-		for _, l := range b.Lines {
-			page = append(page, append([]string{"  " + truncateName(l[0])}, l[1:]...))
-		}
-		if b.Note != "" {
-			page = append(page, []string{"  " + b.Note})
-		}
-		align(out, page, 1)
+	summary := r.summary()
+	for _, t := range summary.asTables() {
+		align(out, t.textLines(len(t.Rows), nil), 1)
 	}
 	for i := range tables {
-		align(out, tables[i].textLines(), 1)
+		shown := min(len(tables[i].Rows), maxListItems)
+		align(out, tables[i].textLines(shown, tables[i].rankingNotes(shown)), 1)
 	}
 	align(out, lines, 1+len(r.By))
 	return out.Flush()
 }
 
-// textLines returns the headings, the first rows and the notes of a WorstFirst table.
-func (t *Table) textLines() [][]string {
+// asTables returns all sections of the summary as tables, in the order of the text report.
+func (s *summary) asTables() (list []Table) {
+	add := func(title string, group changeGroup) {
+		if len(group.changes) == 0 {
+			return
+		}
+		t := comparisonTable(title, true)
+		t.Note, t.fixedOrder = group.note, true
+		for i := range group.changes {
+			t.addComparison(group.changes[i].describe(), &group.changes[i].Row)
+		}
+		list = append(list, t)
+	}
+	add("Significantly worse", s.worse)
+	add("Significantly better", s.better)
+	add("Significantly changed evaluation scores", s.evaluators)
+	if s.noChangeNote != "" {
+		list = append(list, Table{Title: "Significant changes", Note: s.noChangeNote})
+	}
+	return append(list, s.tables...)
+}
+
+// textLines returns the headings and the first rows of a table, followed by the given notes and the table's own note.
+func (t *Table) textLines(shown int, notes []string) [][]string {
 	headings := []string{strings.ToUpper(t.Title)}
-	for _, c := range t.Columns[1:] {
+	for _, c := range t.Columns[min(1, len(t.Columns)):] {
+		if t.fixedOrder { // The headings of such a table are not the names of KPIs.
+			c.Name = strings.ToLower(c.Name)
+		}
 		headings = append(headings, c.Name)
 	}
-	lines, shown := [][]string{nil, headings}, min(len(t.Rows), maxListItems)
+	lines := [][]string{nil, headings}
 	for _, row := range t.Rows[:shown] {
 		line := []string{"  " + truncateName(row[0].Text)}
 		for _, c := range row[1:] {
@@ -74,8 +94,10 @@ func (t *Table) textLines() [][]string {
 		}
 		lines = append(lines, line)
 	}
-	for _, note := range append(t.rankingNotes(shown), t.Note) {
-		lines = append(lines, []string{"  " + note})
+	for _, note := range append(notes, t.Note) {
+		if note != "" {
+			lines = append(lines, []string{"  " + note})
+		}
 	}
 	return lines
 }
@@ -89,10 +111,15 @@ func truncateName(name string) string {
 	return name
 }
 
-func (r *Report) line(name string, group []string, value, previous, change string) []string {
+// line returns the cells of a line in a module's section. It omits the last two unless compared is set.
+func (r *Report) line(name string, group []string, compared bool, value, previous, change string) []string {
 	labels := make([]string, len(r.By)) // the single row of an unknown KPI has no group
 	copy(labels, group)
-	return slices.Concat([]string{name}, labels, r.columns(value, previous, change))
+	cells := slices.Concat([]string{name}, labels, []string{value})
+	if compared {
+		cells = append(cells, previous, change)
+	}
+	return cells
 }
 
 // align writes lines as a table with aligned columns. The last argument is the number of leading

@@ -205,14 +205,14 @@ func (r *Report) isEmptyModule(title string) bool {
 }
 
 // missingData returns the section of the summary page that lists the modules without data.
-func (r *Report) missingData() block {
+func (r *Report) missingData() Table {
 	var titles, signals []string
 	for _, m := range r.emptyModules {
 		if titles = append(titles, m.title); !slices.Contains(signals, m.missing.Name) {
 			signals = append(signals, m.missing.Name)
 		}
 	}
-	return block{Title: "Missing data",
+	return Table{Title: "Missing data",
 		Note: "The input has no " + joinWords(signals, "or") + ", so the report omits these sections: " + strings.Join(titles, ", ") + "."}
 }
 
