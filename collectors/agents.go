@@ -23,6 +23,8 @@ var (
 		Agent, AgentKind, Rating)
 )
 
+const firstRatings = "first ratings, whereas Feedback counts the latest"
+
 // KPIs of agents and workflows.
 var (
 	Views = Number("Views",
@@ -31,11 +33,11 @@ var (
 	ThumbsUp = Number("Thumbs up",
 		"Number of responses from AI agents and workflows whose first feedback rating was positive. Later changes to a rating "+
 			"are ignored.",
-		All(AgentFeedback).Is(Rating.Name, event.Positive))
+		All(AgentFeedback).Is(Rating.Name, event.Positive)).remark(firstRatings)
 	ThumbsDown = Number("Thumbs down",
 		"Number of responses from AI agents and workflows whose first feedback rating was negative. Later changes to a rating "+
 			"are ignored.",
-		All(AgentFeedback).Is(Rating.Name, event.Negative))
+		All(AgentFeedback).Is(Rating.Name, event.Negative)).remark(firstRatings)
 	GoalsReached = Ratio("Run success rate",
 		"Percentage of finished AI agent and workflow runs whose result was \"success\". For a run that is derived from a trace, "+
 			"this only means that its span had no error. It does not show that the user got what they needed.",

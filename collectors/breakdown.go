@@ -11,10 +11,20 @@ import (
 type Breakdown struct {
 	Title       string // also part of the keys in CSV and JSON output, so it must not change after a release
 	Description string // plain text
+	Remark      string // sentences that are always visible below the table, unlike the description
 	Dimensions  []Dimension
 	Columns     []Column // the first column is the main column, by which the rows are sorted
 	Layout      Layout
-	HasShare    bool // the table has a further column with each row's share of the main column
+	Share       Share
+	// ValueNames holds the display names of label values. They apply only to the table, because CSV and
+	// JSON output must keep their keys.
+	ValueNames map[string]string
+}
+
+// Share declares a further column of a [Breakdown], with each row's share of the main column.
+type Share struct {
+	Heading string // empty if the table has no such column
+	Except  string // a value of the first dimension whose rows are left out of the total; may be empty
 }
 
 // Layout selects how a report presents a [Breakdown].
@@ -92,7 +102,13 @@ func (b Breakdown) with(c Column) Breakdown {
 	return b
 }
 
-func (b Breakdown) withShare() Breakdown { b.HasShare = true; return b }
+func (b Breakdown) withShare() Breakdown { b.Share = Share{Heading: "Share"}; return b }
+
+func (b Breakdown) withShareOf(s Share) Breakdown { b.Share = s; return b }
+
+func (b Breakdown) remark(text string) Breakdown { b.Remark = text; return b }
+
+func (b Breakdown) naming(names map[string]string) Breakdown { b.ValueNames = names; return b }
 
 func (b Breakdown) shownAs(l Layout) Breakdown { b.Layout = l; return b }
 

@@ -110,13 +110,17 @@ var (
 // ended selects the closed chats that have any of the given outcomes.
 func ended(outcomes ...any) Count { return All(ChatsOutcome).Is("outcome", outcomes...) }
 
+// outcomeTable gives the outcome "contained" another name, because the containment rate includes two further outcomes.
+// Its shares have the same total as that rate, so they add up to it.
 var outcomeTable = breakdown("Chat outcomes",
 	"Each closed chat has one outcome. Escalated: a human agent was requested or took part. Unengaged: the user sent no message. "+
 		"Resolved: the bot reported success. Transferred: another bot took over. Abandoned: the last user message got no answer or a "+
-		"fallback. Contained: any other chat. The containment rate includes resolved and transferred chats, and leaves unengaged "+
-		"chats out of its total.",
+		"fallback. Answered: any other chat, which the metrics, CSV and JSON call \"contained\".",
 	Dimension{"Outcome", ChatsOutcome.Labels[2]}).
-	column("Chats", countOf(All(ChatsOutcome))).withShare()
+	column("Chats", countOf(All(ChatsOutcome))).
+	withShareOf(Share{Heading: "Share of engaged chats", Except: session.Unengaged.String()}).
+	naming(map[string]string{session.Contained.String(): "answered"}).
+	remark("The containment rate is the sum of the shares of answered, resolved and transferred chats.")
 
 func newChats(d deps) *Module {
 	started := metric.NewCounterVec1[session.Initiator](ChatsStarted, d.pairs)

@@ -32,10 +32,11 @@ var (
 		cohort(session.CohortNew)).looksBack(EarlierVisits)
 	ReturningUsers = Number("Returning users",
 		"Number of users who came back for another visit. A new user who comes back is counted as both new and returning.",
-		cohort(session.CohortReturning)).looksBack(EarlierVisits)
+		cohort(session.CohortReturning)).remark("including new users who came back").looksBack(EarlierVisits)
 	SeenBefore = Number("Distinct users (seen before)",
 		"Number of unique users who are not new, because they had already used the bot before.",
-		cohort(session.CohortActive).Without(cohort(session.CohortNew))).formerly("Distinct users: seen before").looksBack(EarlierVisits)
+		cohort(session.CohortActive).Without(cohort(session.CohortNew))).formerly("Distinct users: seen before").
+		remark("unique users minus new users").looksBack(EarlierVisits)
 	ReturnVisits = Number("Return visits",
 		"Number of visits by users who had visited before. By default, a new visit starts after a break of at least 30 minutes.",
 		All(UserReturns)).looksBack(EarlierVisits)

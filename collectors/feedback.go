@@ -31,7 +31,7 @@ var (
 	RatedResponses = Number("All reviewable requests",
 		"Number of bot responses that got feedback (positive, negative or neutral). Unlike \"Reviewable responses\", it excludes "+
 			"responses that users could rate but did not.",
-		allRated)
+		allRated).remark("that got feedback")
 	PositiveFeedback = Number("Positive feedback",
 		"Number of bot responses whose latest feedback rating is positive (thumbs up).",
 		rated(event.Positive))
@@ -43,7 +43,7 @@ var (
 		rated(event.Neutral))
 	NoFeedback = Number("No feedback",
 		"Number of bot responses that users could have rated but did not.",
-		All(ReviewableResponses).Without(allRated))
+		All(ReviewableResponses).Without(allRated)).remark("responses that could be rated but were not")
 	PositiveShare = Ratio("Positive feedback rate",
 		"Percentage of feedback ratings that are thumbs up, ignoring neutral ratings. If a user changes a rating, only the latest "+
 			"rating counts.",

@@ -43,11 +43,11 @@ var (
 	UsersHandoverRate = Ratio("Human handover rate",
 		"Percentage of active users who asked for a human agent at least once.",
 		All(HandoverUsers),
-		All(UsersActive))
+		All(UsersActive)).remark("percentage of users")
 	ChatsHandoverRate = Ratio("Chat handover rate",
 		"Percentage of chats in which the user asked for a human agent.",
 		All(HandoverChats),
-		All(ChatsStarted)).formerly("Handover rate of chats").primary()
+		All(ChatsStarted)).formerly("Handover rate of chats").remark("percentage of chats").primary()
 	ChatsWithRequests = Number("Chats with requests",
 		"Number of chats in which the user asked for a human agent at least once.",
 		All(HandoverChats))

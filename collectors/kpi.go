@@ -17,6 +17,7 @@ type KPI struct {
 	Name        string // the display name
 	FormerName  string // the name in the first release that had the KPI, if it differs; see [KPI.Key]
 	Description string // how the KPI is calculated; plain text, because both tooltips and reports show it
+	Remark      string // a phrase that the report page shows below the name, if the value seems to contradict another KPI
 	Unit        Unit
 	Numerator   Count
 	Denominator Count // the denominator of a ratio or average; empty for a plain count, whose value is the Numerator
@@ -274,6 +275,9 @@ func (k KPI) primary() KPI { k.Primary = true; return k }
 // formerly returns a copy of k with [KPI.FormerName] set.
 func (k KPI) formerly(name string) KPI { k.FormerName = name; return k }
 
+// remark returns a copy of k with [KPI.Remark] set.
+func (k KPI) remark(text string) KPI { k.Remark = text; return k }
+
 // lowIsBad returns a copy of k with [KPI.LowIsBad] set.
 func (k KPI) lowIsBad() KPI { k.LowIsBad = true; return k }
 
@@ -290,7 +294,8 @@ func (k KPI) bounded(least, greatest float64) KPI {
 
 // groupBy returns a copy of k that has the given name and is split by the given labels.
 func (k KPI) groupBy(name string, l ...metric.Label) KPI {
-	k.Name, k.FormerName, k.GroupBy, k.Primary = name, "", l, false
+	k.Name, k.GroupBy = name, l
+	k.FormerName, k.Remark, k.Primary = "", "", false
 	return k
 }
 

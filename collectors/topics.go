@@ -22,14 +22,14 @@ var (
 )
 
 var topicTable = breakdown("Topic outcomes",
-	"Each closed chat is counted under its last topic. Contained chats include resolved and transferred chats. Chats in which the "+
-		"user sent no message count only in the total.",
+	"Each closed chat is counted under its last topic.",
 	Dimension{"Topic", Topic}).
 	listedColumn("Chats", ChatsByTopic).
 	column("Contained", countOf(containedWithTopic)).
 	column("Escalated", countOf(escalatedWithTopic)).
 	column("Abandoned", countOf(All(TopicChats).Is("outcome", session.Abandoned))).
-	column("Containment rate", Ratio("", "", containedWithTopic, All(TopicChats).Not("outcome", session.Unengaged)).within())
+	column("Containment rate", Ratio("", "", containedWithTopic, All(TopicChats).Not("outcome", session.Unengaged)).within()).
+	remark("Contained chats were answered, resolved or transferred. Unengaged chats count only in the column \"Chats\".")
 
 var (
 	containedWithTopic = All(TopicChats).Is("outcome", session.Contained, session.Resolved, session.Transferred)

@@ -7,6 +7,8 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // pageBuilder converts a report to the input of the page's templates.
@@ -53,6 +55,7 @@ type changeView struct {
 	Text      string
 	Direction string // "up", "down" or ""
 	Verdict   string // "better" or "worse" if the change is statistically significant, and "" otherwise
+	Untested  bool   // the KPI is a rate or a score that never gets a verdict
 }
 
 func newChangeView(row *Row, verdict string) changeView {
@@ -117,6 +120,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		if t.WorstFirst {
 			t.Note = strings.Join(t.rankingNotes(len(t.Rows)), " ")
 		}
+		t.Note = strings.TrimSpace(t.Remark + " " + t.Note)
 		s.Tables = append(s.Tables, b.table(t))
 	}
 	// A wide table takes the place of the chart, which then fits only below a short list of figures.
@@ -156,20 +160,22 @@ func (b *pageBuilder) figures(rows []Row) []figure {
 		list[i] = figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
 			Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
 			Change: newChangeView(row, b.verdict(row))}
+		list[i].Change.Untested = b.isUntestedRate(row)
 	}
 	list[0].ID = kpiAnchor(rows[0].KPI)
+	if k := b.kpiOf(&rows[0]); k != nil {
+		list[0].Note = k.Remark
+	}
 	if len(rows) == 1 && rows[0].unknown() {
 		list[0].Hint, list[0].Note = "", rows[0].description
 	}
 	return list
 }
 
-// isOf reports whether the row belongs to the KPI with the given name, which may lack the suffix for a rolling window.
-func (r *Row) isOf(kpi string) bool { return r.KPI == kpi || strings.HasPrefix(r.KPI, kpi+" (last ") }
-
-// label names the group and the list item of a row.
-func (r *Row) label() string {
-	return strings.Trim(strings.Join(r.Group, ", ")+": "+r.Item, ": ")
+// isUntestedRate reports whether a reader would expect a verdict for the row, although its change is never tested.
+func (r *Report) isUntestedRate(row *Row) bool {
+	isRate := row.Unit == collectors.UnitRatio || row.Unit == collectors.UnitScore
+	return isRate && r.testOf(row) == nil
 }
 
 func isKnown(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }
@@ -202,8 +208,8 @@ func (b *pageBuilder) listTable(rows []Row) tableView {
 func (b *pageBuilder) notes() []string {
 	list := append([]string{b.conventionsNote()}, b.Report.notes()...)
 	if _, missing := b.comparisonGap(); !missing && b.compared {
-		list = append(list,
-			`A change is marked "better" or "worse" only if it is statistically significant. Only rates and scores are tested.`)
+		list = append(list, `A change is marked "better" or "worse" only if it is statistically significant. Only rates and scores are `+
+			`tested, except those marked "not tested", such as rates of users, whose periods share many of the same people.`)
 	}
 	if len(b.ChartSpans) > 1 {
 		list = append(list, fmt.Sprintf("Each bar or point in a chart represents one %s. Bars start at 0, whereas the axis of a line "+

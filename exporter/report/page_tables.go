@@ -96,14 +96,12 @@ func roundToTenth(v float64) float64 { return math.Round(10*v) / 10 }
 // inTable reports whether one of the tables shows the list to which the row belongs. Tables are never grouped, so they do
 // not replace the lists of a grouped report.
 func (r *Report) inTable(row *Row, tables []Table) bool {
-	i := slices.IndexFunc(r.catalog, func(m *collectors.Module) bool { return m.Title == row.Module })
-	if i < 0 || len(r.By) > 0 {
+	module, k := r.moduleOf(row), r.kpiOf(row)
+	if k == nil || len(r.By) > 0 {
 		return false
 	}
-	module := r.catalog[i]
-	i = slices.IndexFunc(module.KPIs, func(k collectors.KPI) bool { return row.isOf(k.Name) })
-	return i >= 0 && slices.ContainsFunc(module.Breakdowns, func(d collectors.Breakdown) bool {
-		return replacesList(module, &d, &module.KPIs[i]) &&
+	return slices.ContainsFunc(module.Breakdowns, func(d collectors.Breakdown) bool {
+		return replacesList(module, &d, k) &&
 			slices.ContainsFunc(tables, func(t Table) bool { return t.Module == module.Title && t.Title == d.Title })
 	})
 }

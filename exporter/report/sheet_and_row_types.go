@@ -3,7 +3,9 @@ package report
 import (
 	"cmp"
 	"math"
+	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
@@ -86,4 +88,34 @@ func rounded(v float64) float64 {
 		return v
 	}
 	return math.Round(v*scale)/scale + 0 // adding 0 turns negative zero into zero
+}
+
+// moduleOf returns the module of a row, or nil if the catalog lacks it.
+func (r *Report) moduleOf(row *Row) *collectors.Module {
+	i := slices.IndexFunc(r.catalog, func(m *collectors.Module) bool { return m.Title == row.Module })
+	if i < 0 {
+		return nil
+	}
+	return r.catalog[i]
+}
+
+// kpiOf returns the declaration of a row's KPI, or nil if the catalog lacks it.
+func (r *Report) kpiOf(row *Row) *collectors.KPI {
+	module := r.moduleOf(row)
+	if module == nil {
+		return nil
+	}
+	i := slices.IndexFunc(module.KPIs, func(k collectors.KPI) bool { return row.isOf(k.Name) })
+	if i < 0 {
+		return nil
+	}
+	return &module.KPIs[i]
+}
+
+// isOf reports whether the row belongs to the KPI with the given name, which may lack the suffix for a rolling window.
+func (r *Row) isOf(kpi string) bool { return r.KPI == kpi || strings.HasPrefix(r.KPI, kpi+" (last ") }
+
+// label names the group and the list item of a row.
+func (r *Row) label() string {
+	return strings.Trim(strings.Join(r.Group, ", ")+": "+r.Item, ": ")
 }

@@ -149,11 +149,7 @@ func botCell(rows []*Row) Cell {
 	for _, row := range rows {
 		texts = append(texts, strings.TrimSpace(FormatValue(row.Unit, row.Value)+" "+row.Item))
 	}
-	value := roundAsShown(rows[0].Unit, rows[0].Value)
-	if rows[0].Unit == collectors.UnitRatio {
-		value *= 100
-	}
-	return Cell{strings.Join(texts, ", "), value}
+	return Cell{strings.Join(texts, ", "), rows[0].Value}
 }
 
 // truncationNote returns a note that a list was truncated, or "" if all items are shown.

@@ -21,6 +21,7 @@ const maxTableRows = 200
 // have a natural order, as scores do, or WorstFirst is set.
 type Table struct {
 	Module, Title, Note string
+	Remark              string // see collectors.Breakdown.Remark
 	Columns             []TableColumn
 	Rows                [][]Cell
 	WorstFirst          bool      // the rows are sorted by a rate, worst first
@@ -196,13 +197,14 @@ func (g *grid) heatmap() *[7][24]float64 {
 }
 
 func (g *grid) table(module string) Table {
-	t := Table{Module: module, Title: g.Title, Note: g.Description, allRows: len(g.rows), WorstFirst: isWorstFirst(*g.Breakdown)}
+	t := Table{Module: module, Title: g.Title, Note: g.Description, Remark: g.Remark, allRows: len(g.rows)}
+	t.WorstFirst = isWorstFirst(*g.Breakdown)
 	if t.WorstFirst {
 		g.sortWorstFirst()
 		shown := min(len(g.rows), maxTableRows)
 		t.Outliers, g.rows = g.outliers(shown), g.rows[:shown]
 	}
-	if g.HasShare {
+	if g.Share.Heading != "" {
 		g.addShare()
 	}
 	if len(g.rows) > maxTableRows {
@@ -226,7 +228,7 @@ func (g *grid) table(module string) Table {
 		var cells []Cell
 		for i, value := range splitLabels(row.item, len(g.labels)) {
 			name := collectors.KPI{GroupBy: g.labels[i : i+1]}.ItemName([]string{value})
-			cells = append(cells, textCell(cmp.Or(name, None)))
+			cells = append(cells, textCell(cmp.Or(g.ValueNames[value], name, None)))
 		}
 		for i, v := range row.values {
 			cells = append(cells, Cell{Text: FormatValue(g.columns[i].unit, v), Value: v})
@@ -238,16 +240,19 @@ func (g *grid) table(module string) Table {
 
 // addShare inserts a column after the main column, with each row's share of the main column's total.
 func (g *grid) addShare() {
+	parts := make([]float64, len(g.rows))
 	total := 0.0
-	for _, row := range g.rows {
-		if !math.IsNaN(row.values[0]) {
-			total += row.values[0]
+	for i, row := range g.rows {
+		parts[i] = row.values[0]
+		if g.Share.Except != "" && splitLabels(row.item, len(g.labels))[0] == g.Share.Except {
+			parts[i] = math.NaN()
 		}
+		total += zeroIfUnknown(parts[i])
 	}
-	g.columns = slices.Insert(g.columns, 1, gridColumn{"Share", collectors.UnitRatio})
+	g.columns = slices.Insert(g.columns, 1, gridColumn{g.Share.Heading, collectors.UnitRatio})
 	for i := range g.rows {
 		row := &g.rows[i]
-		row.values = slices.Insert(row.values, 1, row.values[0]/total)
+		row.values = slices.Insert(row.values, 1, parts[i]/total)
 	}
 }
 

@@ -1,0 +1,57 @@
+package report
+
+import (
+	"html"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestOutcomeSharesAddUpToTheRates(t *testing.T) {
+	r := simulatedPage(t)
+	table := r.Tables[slices.IndexFunc(r.Tables, func(t Table) bool { return t.Title == "Chat outcomes" })]
+	chats, shares := map[string]float64{}, map[string]float64{}
+	for _, row := range table.Rows {
+		chats[row[0].Text], shares[row[0].Text] = row[1].Value, row[2].Value
+	}
+	require.Positive(t, chats["unengaged"], "the test needs chats that the rates leave out")
+	assert.InDelta(t, findRow(t, r.Rows, "Containment rate").Value, shares["answered"]+shares["resolved"]+shares["transferred"], 1e-9)
+	assert.InDelta(t, findRow(t, r.Rows, "Abandonment rate").Value, shares["abandoned"], 1e-9)
+	assert.Contains(t, render(t, r.CSV), `"Chat outcomes, Chats: contained"`, "the CSV keeps the name of the outcome")
+}
+
+func TestFiguresThatSeemToContradictOthersAreExplained(t *testing.T) {
+	remarks := map[string]string{}
+	untested := map[string]bool{}
+	for _, s := range simulatedPage(t).page(nil).Sections {
+		for _, f := range s.Figures {
+			name, _, _ := strings.Cut(f.Name, " (last ")
+			remarks[name], untested[name] = f.Note, f.Change.Untested
+		}
+	}
+	for _, name := range []string{"All reviewable requests", "No feedback", "Returning users", "Distinct users (seen before)", "Thumbs up"} {
+		assert.NotEmpty(t, remarks[name], name)
+	}
+	for name, want := range map[string]bool{"Returning rate": true, "Containment rate": false, "Chats": false} {
+		assert.Equal(t, want, untested[name], "%s is marked as not tested", name)
+	}
+}
+
+func TestPageShowsTheUsualNamesOfAnalyticsKPIs(t *testing.T) {
+	var visible string
+	for part := range strings.SplitSeq(render(t, simulatedPage(t).HTML), "</details>") {
+		outsideDefinitions, _, _ := strings.Cut(part, "<details>")
+		visible += strings.ToLower(html.UnescapeString(htmlTags.ReplaceAllString(outsideDefinitions, " ")))
+	}
+	for _, name := range []string{
+		"unique users", "new users", "distinct users", "human handover rate", "chats with requests", "chats without requests",
+		"direct requests", "requests after fallback", "after operator button", "returning rate", "returning users",
+		"all reviewable requests", "positive feedback", "negative feedback", "no feedback", "csat score", "total number of votes",
+		"destination", "views", "thumbs up", "thumbs down",
+	} {
+		assert.True(t, strings.Contains(visible, name), "the page must show %q", name)
+	}
+}
