@@ -13,7 +13,7 @@ var (
 	pageTemplates embed.FS
 	//go:embed page/style.css
 	pageStyle template.CSS
-	//go:embed page/sort.js
+	//go:embed page/script.js
 	pageScript template.JS
 )
 
