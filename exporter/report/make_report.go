@@ -23,6 +23,8 @@ type Report struct {
 
 	Bots, Channels []string // all that the source has, regardless of the filter
 
+	Why WhyCommand // set by the caller of Make, if the page should suggest commands
+
 	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
 	chartStep     Step
 	result        *Result
