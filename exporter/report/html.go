@@ -17,7 +17,7 @@ var (
 	pageScript template.JS
 )
 
-// ContentSecurityPolicy allows only what the page needs: inline styles, the script that sorts tables, and a form that is sent to the
+// ContentSecurityPolicy allows only what the page needs: inline styles, its own script, and a form that is sent to the
 // same server.
 var ContentSecurityPolicy = func() string {
 	sum := sha256.Sum256([]byte(pageScript))
@@ -42,7 +42,7 @@ type pageData struct {
 }
 
 // HTML writes the report as a self-contained page that can be emailed or printed. The page starts with the main KPIs and the
-// significant changes, and then has a section for each module. It loads no other files, and needs its script only to sort tables.
+// significant changes, and then has a section for each module. It loads no other files, and is complete without its script.
 func (r *Report) HTML(w io.Writer) error { return document.Execute(w, r.page(nil)) }
 
 // Page writes the same page as HTML, with a period picker, filters, downloads and a link to the status page.
@@ -65,7 +65,7 @@ func MessagePage(w io.Writer, c Controls, title, text string) error {
 func (r *Report) page(controls *controlsView) pageData {
 	b := newPageBuilder(r, controls)
 	p := pageData{Title: r.title(), Subtitle: r.comparisonNote(), Controls: controls, Warnings: r.result.Warnings, About: r.result.About}
-	p.Overview = b.overview() // first, so that the sections do not repeat its charts
+	p.Overview = b.overview()
 	p.Sections, p.Notes = b.sections(), b.notes()
 	return p
 }

@@ -1,5 +1,11 @@
 package report
 
+import (
+	"cmp"
+	"slices"
+	"strconv"
+)
+
 // WhyCommand returns a shell command that looks for the cause of a change in a KPI, for the given bot, channel and time range.
 // It returns "" if there is no such command.
 type WhyCommand func(kpi string, of Pair, span TimeRange) string
@@ -7,7 +13,16 @@ type WhyCommand func(kpi string, of Pair, span TimeRange) string
 // changeList lists the significant changes that have the same verdict.
 type changeList struct {
 	Title, Verdict, Note string
-	Figures              []figure // ID is the target of the link
+	Entries              []changeEntry
+}
+
+// changeEntry is a line of a changeList.
+type changeEntry struct {
+	Bot, Name, When string
+	Value, Previous string
+	Change          changeView
+	URL             string // where the page has more about the change; may be empty
+	Command         string // see WhyCommand
 }
 
 // changeLists returns the lists of the summary's changes.
@@ -34,12 +49,77 @@ func (b *pageBuilder) changeList(title, verdict string, group changeGroup) chang
 	list := changeList{Title: title, Verdict: verdict, Note: group.note}
 	for i := range group.changes {
 		c := &group.changes[i]
-		f := figure{Label: c.bot(), Name: c.subject(), Note: c.when, Change: newChangeView(&c.Row, verdict)}
-		f.Value, f.Previous = FormatValue(c.Unit, c.Value), FormatValue(c.Unit, c.Previous)
-		if rows := b.rowsOf(c.KPI); rows != nil && c.Item == "" && !b.isEmptyModule(rows[0].Module) {
-			f.ID = kpiAnchor(c.KPI)
+		entry := changeEntry{Bot: c.bot(), Name: c.subject(), When: c.when, Change: newChangeView(&c.Row, verdict)}
+		entry.Value, entry.Previous = FormatValue(c.Unit, c.Value), FormatValue(c.Unit, c.Previous)
+		switch verdict {
+		case "worse":
+			entry.URL = cmp.Or(b.urlOfChart(c), b.urlOfFigure(c))
+			entry.Command = b.whyCommand(c)
+		case "better":
+			entry.URL = b.urlOfFigure(c)
 		}
-		list.Figures = append(list.Figures, f)
+		list.Entries = append(list.Entries, entry)
+	}
+	return list
+}
+
+func (b *pageBuilder) whyCommand(c *change) string {
+	if b.Why == nil {
+		return ""
+	}
+	return b.Why(c.KPI, Pair{c.bot(), b.filter.Channel}, c.span)
+}
+
+// urlOfChart returns the address of the bot's chart of a KPI that got worse, or "" if there is nothing to draw.
+func (b *pageBuilder) urlOfChart(c *change) string {
+	switch {
+	case b.chart(c.ofPeriod) == nil:
+		return ""
+	case b.controls != nil:
+		return b.controls.urlOfBot(c.bot()) + "#" + chartAnchor(c.KPI)
+	default:
+		return "#" + b.chartID(c)
+	}
+}
+
+// urlOfFigure returns the address of the bot's value of a KPI. It returns "" for a file with several bots, whose sections have
+// only their totals.
+func (b *pageBuilder) urlOfFigure(c *change) string {
+	switch {
+	case b.controls != nil:
+		return b.controls.urlOfBot(c.bot()) + "#" + kpiAnchor(c.KPI)
+	case len(b.bots) == 1 && b.rowsOf(c.KPI) != nil:
+		return "#" + kpiAnchor(c.KPI)
+	default:
+		return ""
+	}
+}
+
+func chartAnchor(kpi string) string { return "chart-" + anchor(kpi) }
+
+// chartID returns the element ID of the bot's chart of a KPI. It tells bots apart by number, because different names can have the
+// same anchor.
+func (b *pageBuilder) chartID(c *change) string {
+	if len(b.bots) == 1 {
+		return chartAnchor(c.KPI)
+	}
+	return chartAnchor(c.KPI) + "-" + strconv.Itoa(slices.Index(b.bots, c.bot())+1)
+}
+
+// changeCharts returns the bots' charts of the changes, except those with the same ID as a chart in drawn.
+func (b *pageBuilder) changeCharts(changes []change, drawn []*chart) (list []*chart) {
+	for i := range changes {
+		c := &changes[i]
+		id := b.chartID(c)
+		trend := b.chart(c.ofPeriod)
+		if trend == nil || slices.ContainsFunc(drawn, func(other *chart) bool { return other.ID == id }) {
+			continue
+		}
+		trend.ID = id
+		if len(b.bots) > 1 {
+			trend.Title = c.bot() + ": " + c.KPI
+		}
+		list = append(list, trend)
 	}
 	return list
 }

@@ -23,6 +23,7 @@ const (
 
 // chart is the input of the template "chart". It has either bars, or points that are joined by segments.
 type chart struct {
+	ID                 string // empty unless links can lead to the chart
 	Title, Description string
 	Bars               bool
 	Steps              []chartPoint

@@ -10,12 +10,13 @@ import (
 
 // overview is the first part of the page.
 type overview struct {
-	Cards      []card
-	Changes    []changeList
-	Highlights []highlight
-	Charts     []*chart
-	Releases   string      // the legend of the release marks
-	Tables     []tableView // the tables of the summary, such as the alerts and the bots
+	Cards       []card
+	Changes     []changeList
+	Highlights  []highlight
+	Charts      []*chart
+	WorseCharts []*chart    // the charts to which "What got worse" links, except those in Charts
+	Releases    string      // the legend of the release marks
+	Tables      []tableView // the tables of the summary, such as the alerts and the bots
 }
 
 // card shows a main KPI. It has several figures if the KPI is a list or the report is grouped.
@@ -38,10 +39,14 @@ const (
 
 func (b *pageBuilder) overview() *overview {
 	o := &overview{Highlights: append(b.outlierHighlights(), b.highlights()...), Releases: b.releaseLegend()}
-	var charted [][]Row
 	for _, rows := range b.kpis {
-		if rows[0].primary {
-			o.Cards, charted = append(o.Cards, b.card(rows)), append(charted, rows)
+		if !rows[0].primary {
+			continue
+		}
+		o.Cards = append(o.Cards, b.card(rows))
+		if c := b.chartOf(rows); c != nil {
+			c.ID = chartAnchor(rows[0].KPI)
+			o.Charts = append(o.Charts, c)
 		}
 	}
 	summary := b.summary()
@@ -50,19 +55,11 @@ func (b *pageBuilder) overview() *overview {
 		o.Tables = append(o.Tables, b.summaryTable(&summary.tables[i]))
 	}
 	// The remaining charts show when the most significant changes happened.
-	changes := slices.Concat(summary.worse.changes, summary.better.changes)
-	for i := range changes {
-		if rows := b.rowsOf(changes[i].KPI); rows != nil {
-			charted = append(charted, rows)
-		}
-	}
-	for _, rows := range charted {
-		if len(o.Charts) == maxOverviewCharts {
-			break
-		}
-		if c := b.chartOnce(rows); c != nil {
-			o.Charts = append(o.Charts, c)
-		}
+	changed := b.changeCharts(slices.Concat(summary.worse.changes, summary.better.changes), o.Charts)
+	room := max(0, maxOverviewCharts-len(o.Charts))
+	o.Charts = append(o.Charts, changed[:min(len(changed), room)]...)
+	if b.controls == nil || b.filter.Bot != "" { // Otherwise, the links lead to the page of a bot.
+		o.WorseCharts = b.changeCharts(summary.worse.changes, o.Charts)
 	}
 	return o
 }
@@ -89,7 +86,7 @@ func (b *pageBuilder) card(rows []Row) card {
 
 // summaryTable returns the view of a table of the summary. On a served page, the name of a bot links to its own page.
 func (b *pageBuilder) summaryTable(t *Table) tableView {
-	v := b.tableWithBars(*t, 0)
+	v := b.table(*t, 0)
 	if t.ofBots && b.controls != nil {
 		for i := range v.Rows {
 			name := &v.Rows[i].Cells[0]

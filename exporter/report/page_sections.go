@@ -7,22 +7,19 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-
-	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // pageBuilder converts a report to the input of the page's templates.
 type pageBuilder struct {
 	*Report
 	controls *controlsView
-	compared bool            // the page shows previous values and changes
-	kpis     [][]Row         // the rows of each KPI
-	charted  map[string]bool // the KPIs that already have a trend chart
-	tables   int             // the number of tables so far, for their IDs
+	compared bool    // the page shows previous values and changes
+	kpis     [][]Row // the rows of each KPI
+	tables   int     // the number of tables so far, for their IDs
 }
 
 func newPageBuilder(r *Report, controls *controlsView) *pageBuilder {
-	return &pageBuilder{Report: r, controls: controls, compared: r.isCompared(), kpis: r.rowsByKPI(), charted: map[string]bool{}}
+	return &pageBuilder{Report: r, controls: controls, compared: r.isCompared(), kpis: r.rowsByKPI()}
 }
 
 // section is the part of the page that shows one module.
@@ -121,7 +118,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 			t.Note = strings.Join(t.rankingNotes(len(t.Rows)), " ")
 		}
 		t.Note = strings.TrimSpace(t.Remark + " " + t.Note)
-		s.Tables = append(s.Tables, b.table(t))
+		s.Tables = append(s.Tables, b.table(t, len(t.Columns)))
 	}
 	// A wide table takes the place of the chart, which then fits only below a short list of figures.
 	crowded := len(s.Tables) > 0 && s.Tables[0].Width == "wide"
@@ -131,24 +128,24 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 	return s
 }
 
-// leadChart returns the chart of the first KPI that has values over time and no chart elsewhere on the page. It prefers the KPIs that
-// changed significantly.
+// leadChart returns the chart of a section's main KPI. That is its first primary KPI, or else its first rate or score, because
+// counts mostly follow the traffic. It skips the KPIs that have nothing to draw.
 func (b *pageBuilder) leadChart(kpis [][]Row) *chart {
-	changed := slices.DeleteFunc(slices.Clone(kpis), func(rows []Row) bool { return b.verdict(&rows[0]) == "" })
-	for _, rows := range slices.Concat(changed, kpis) {
-		if c := b.chartOnce(rows); c != nil {
+	primary := slices.DeleteFunc(slices.Clone(kpis), func(rows []Row) bool { return !rows[0].primary })
+	rates := slices.DeleteFunc(slices.Clone(kpis), func(rows []Row) bool { return !rows[0].isRateOrScore() })
+	for _, rows := range slices.Concat(primary, rates, kpis) {
+		if c := b.chartOf(rows); c != nil {
 			return c
 		}
 	}
 	return nil
 }
 
-// chartOnce returns the trend chart of a KPI. It returns nil if the page already has that chart, or if the KPI has several rows.
-func (b *pageBuilder) chartOnce(rows []Row) *chart {
-	if len(rows) != 1 || b.charted[rows[0].KPI] {
+// chartOf returns the trend chart of a KPI. It returns nil if there is nothing to draw, or if the KPI is a list or has several rows.
+func (b *pageBuilder) chartOf(rows []Row) *chart {
+	if len(rows) != 1 || rows[0].Item != "" {
 		return nil
 	}
-	b.charted[rows[0].KPI] = true
 	return b.chart(&rows[0])
 }
 
@@ -160,7 +157,7 @@ func (b *pageBuilder) figures(rows []Row) []figure {
 		list[i] = figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
 			Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
 			Change: newChangeView(row, b.verdict(row))}
-		list[i].Change.Untested = b.isUntestedRate(row)
+		list[i].Change.Untested = row.isRateOrScore() && b.testOf(row) == nil
 	}
 	list[0].ID = kpiAnchor(rows[0].KPI)
 	if k := b.kpiOf(&rows[0]); k != nil {
@@ -170,12 +167,6 @@ func (b *pageBuilder) figures(rows []Row) []figure {
 		list[0].Hint, list[0].Note = "", rows[0].description
 	}
 	return list
-}
-
-// isUntestedRate reports whether a reader would expect a verdict for the row, although its change is never tested.
-func (r *Report) isUntestedRate(row *Row) bool {
-	isRate := row.Unit == collectors.UnitRatio || row.Unit == collectors.UnitScore
-	return isRate && r.testOf(row) == nil
 }
 
 func isKnown(v float64) bool { return !math.IsNaN(v) && !math.IsInf(v, 0) }
@@ -201,7 +192,7 @@ func (b *pageBuilder) listTable(rows []Row) tableView {
 	for i := range rows {
 		t.addComparison(rows[i].label(), &rows[i])
 	}
-	return b.tableWithBars(t, 1)
+	return b.table(t, 1)
 }
 
 // notes returns the remarks at the end of the page.

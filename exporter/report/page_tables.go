@@ -10,7 +10,7 @@ import (
 )
 
 const (
-	longestBar  = 90  // percent of a cell, so that the bars of adjacent columns do not touch
+	longestBar  = 90  // percent of a cell, so that a bar does not touch the adjacent column
 	visibleRows = 6   // the rows that a long table shows until it is expanded
 	maxListRows = 200 // the rows that a table has at most, which limits the size of the page
 )
@@ -38,12 +38,10 @@ type cellView struct {
 	Bar       float64 // the length of the bar, in percent of the cell's width
 }
 
-// table returns the view of a breakdown, which has bars in all numeric columns.
-func (b *pageBuilder) table(t Table) tableView { return b.tableWithBars(t, len(t.Columns)) }
-
-// tableWithBars returns the view of a table that has bars in the columns up to the index lastBar. A row that has the largest value of
-// such a column is never folded away, unless the table lists the worst rows first. Such a table keeps its outliers instead.
-func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
+// table returns the view of a table whose columns up to the index lastRanked hold values that readers compare between rows. The first
+// numeric column among them gets bars. A row that has the largest value of such a column is never folded away, unless the table lists
+// the worst rows first. Such a table keeps its outliers instead.
+func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 	b.tables++
 	rows := t.Rows[:min(len(t.Rows), maxListRows)]
 	v := tableView{ID: "table-" + strconv.Itoa(b.tables), Title: t.Title, Columns: t.Columns, Sortable: len(rows) > 1 && !t.fixedOrder,
@@ -55,7 +53,7 @@ func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 		v.Width = "wide"
 	}
 	largest, leaders := make([]float64, len(t.Columns)), map[int]bool{}
-	for column := range min(lastBar+1, len(t.Columns)) {
+	for column := range min(lastRanked+1, len(t.Columns)) {
 		leader := 0
 		for i, row := range rows {
 			if value := zeroIfUnknown(row[column].Value); value > largest[column] {
@@ -70,6 +68,7 @@ func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 	for _, o := range t.Outliers {
 		leaders[o.Row] = true
 	}
+	barColumn := slices.IndexFunc(t.Columns, func(c TableColumn) bool { return !c.IsText })
 	for i, row := range rows {
 		// The control that expands a table takes as much room as a row, so it never hides a single row.
 		view := rowView{Folded: i >= visibleRows && len(rows) > visibleRows+1 && !leaders[i]}
@@ -78,7 +77,7 @@ func (b *pageBuilder) tableWithBars(t Table, lastBar int) tableView {
 			if !t.fixedOrder {
 				c.Value = formatPlain(cell.Value)
 			}
-			if len(rows) > 1 && largest[column] > 0 {
+			if column == barColumn && len(rows) > 1 && largest[column] > 0 {
 				c.Bar = roundToTenth(longestBar * max(0, zeroIfUnknown(cell.Value)) / largest[column])
 			}
 			view.Cells = append(view.Cells, c)

@@ -119,14 +119,6 @@ func TestOnlySignificantChangesHaveAVerdict(t *testing.T) {
 	}, got)
 }
 
-func TestShortDeteriorationLinksToItsKPI(t *testing.T) {
-	r := simulatedPage(t)
-	outage := change{Row: Row{KPI: "LLM error rate", Group: []string{"eu: shop"}}, when: "at 09:00 on 23 March"}
-	f := newPageBuilder(r, nil).changeList("What got worse", "worse", changeGroup{changes: []change{outage}}).Figures[0]
-	require.Equal(t, []string{"eu: shop", "LLM error rate", "at 09:00 on 23 March"}, []string{f.Label, f.Name, f.Note})
-	require.Contains(t, render(t, r.HTML), `<tr id="`+f.ID+`">`)
-}
-
 func TestChartShowsGapsIncompleteStepsAndReleases(t *testing.T) {
 	r := chartedReport(t, fixedSource{"Containment rate": {"": {0.8, 0.7, 0.6, math.NaN(), 0.7, 0.8}}}, "2026-12-13", "today")
 	r.Releases = []Release{{"</title><b>", time.Date(2026, 12, 15, 0, 0, 0, 0, time.UTC)}}
@@ -191,10 +183,49 @@ func TestLongTableKeepsTheLargestValueOfEachColumnVisible(t *testing.T) {
 		table.Rows = append(table.Rows, []Cell{{fmt.Sprint(i), math.NaN()}, {Value: float64(100 - i)}, {Value: float64(i % 10)}})
 	}
 	var visible []string
-	for _, row := range new(pageBuilder).table(table).Rows {
+	for _, row := range new(pageBuilder).table(table, len(table.Columns)).Rows {
 		if !row.Folded {
 			visible = append(visible, row.Cells[0].Text)
 		}
 	}
 	require.Equal(t, []string{"0", "1", "2", "3", "4", "5", "9"}, visible)
+}
+
+func TestEachTableHasAtMostOneColumnOfBars(t *testing.T) {
+	for _, s := range simulatedPage(t).page(nil).Sections {
+		for _, table := range s.Tables {
+			columns := map[int]bool{}
+			for _, row := range table.Rows {
+				for i, cell := range row.Cells {
+					if cell.Bar > 0 {
+						columns[i] = true
+					}
+				}
+			}
+			assert.Len(t, columns, min(1, len(table.Rows)-1), table.Title)
+		}
+	}
+}
+
+func TestSectionChartsItsMainKPI(t *testing.T) {
+	charts := map[string]string{}
+	for _, s := range simulatedPage(t).page(nil).Sections {
+		if s.Chart != nil {
+			charts[s.Title] = s.Chart.Title
+		}
+	}
+	for module, want := range map[string]string{
+		"Messages": "Messages", "Feedback": "Positive feedback rate", "User satisfaction": "CSAT score", "Tools": "Tool error rate",
+	} {
+		assert.Equal(t, want, charts[module], module)
+	}
+}
+
+func TestUsersWithoutValuesForEachStepGetNoChart(t *testing.T) {
+	r := simulatedPage(t)
+	users := findRow(t, r.Rows, "Chats")
+	users.KPI, users.ChartValues = "Unique users", []float64{math.NaN(), math.NaN()}
+	require.True(t, users.isOf("Unique users"))
+	require.Nil(t, r.chart(&users))
+	require.Nil(t, r.sparkline(&users))
 }

@@ -39,6 +39,10 @@ type Row struct {
 // unknown reports whether the row has no value because the input cannot support the KPI.
 func (r *Row) unknown() bool { return r.missing != nil && math.IsNaN(r.Value) }
 
+func (r *Row) isRateOrScore() bool {
+	return r.Unit == collectors.UnitRatio || r.Unit == collectors.UnitScore
+}
+
 // Name returns the name of the KPI, followed by the list item if there is one.
 func (r *Row) Name() string { return r.withItem(r.KPI) }
 

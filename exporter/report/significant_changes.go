@@ -140,7 +140,7 @@ func (r *Report) significantChanges() (s summary) {
 	return s
 }
 
-// changesOf returns the significant changes in the rows of a KPI.
+// changesOf returns the significant changes in the rows of a KPI. A row has at most one, so that it is never both better and worse.
 func (r *Report) changesOf(k *kpiByBot) (list []change) {
 	for i := range k.rows {
 		row := &k.rows[i]
@@ -152,8 +152,7 @@ func (r *Report) changesOf(k *kpiByBot) (list []change) {
 		significance := k.improvement(row, sample)
 		if math.Abs(significance) >= 1 {
 			list = append(list, change{Row: *row, span: r.Period.TimeRange, significance: significance, ofPeriod: row})
-		}
-		if worst := r.worstStep(k, row, sample); worst != nil && !(significance <= -1) {
+		} else if worst := r.worstStep(k, row, sample); worst != nil {
 			list = append(list, *worst)
 		}
 	}

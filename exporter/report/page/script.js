@@ -1,6 +1,37 @@
 "use strict";
-/* global document */
-// Turns the column headers of the sortable tables into buttons. The page is complete without this script.
+/* global document, setTimeout, URL */
+// The page is complete without this script.
+
+// Applies the menus of bots and channels at once.
+for (const menu of document.querySelectorAll(".controls select")) {
+  // Some browsers change a closed menu with each arrow key or letter. Such a choice waits for Enter, because a new page after
+  // each key would put the later choices out of reach.
+  let isBrowsing = false;
+  const onKey = (event) => {
+    if (event.key !== "Enter") {
+      isBrowsing = true;
+      setTimeout(() => (isBrowsing = false));
+    } else if (menu.dataset.pending) {
+      event.preventDefault();
+      menu.form.requestSubmit();
+    }
+  };
+  menu.addEventListener("keydown", onKey);
+  menu.addEventListener("keypress", onKey);
+  menu.addEventListener("change", () => {
+    menu.dataset.pending = "true";
+    for (const preset of document.querySelectorAll(".presets a")) {
+      const url = new URL(preset.href);
+      url.searchParams.set(menu.name, menu.value);
+      preset.href = url;
+    }
+    if (!isBrowsing) {
+      menu.form.requestSubmit();
+    }
+  });
+}
+
+// Turns the column headers of the sortable tables into buttons.
 for (const table of document.querySelectorAll("table.sortable")) {
   const headers = [...table.tHead.rows[0].cells];
   const body = table.tBodies[0];

@@ -1,0 +1,102 @@
+package report
+
+import (
+	"fmt"
+	"html"
+	"io"
+	"net/url"
+	"regexp"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// The names of these bots have the same anchor.
+const failingBot, otherFailingBot = `eu: <shop> & #1`, "eu shop 1"
+
+// failingCalls returns the report from 9 to 15 March for bots whose LLM calls and tool calls fail. Each bot has its failures out of 100
+// calls on each day. In the week before, 10 calls a day failed.
+func failingCalls(t *testing.T, filter Pair, failures map[string][7]int) *Report {
+	t.Helper()
+	var l chatLog
+	for day := range 15 {
+		for i := range 100 {
+			for bot, week := range failures {
+				failed := 10
+				if day >= 7 {
+					failed = week[day%7]
+				}
+				llm := event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m"}
+				tool := event.Event{Kind: event.ToolCalled, Tool: "t"}
+				if i < failed {
+					llm.Error, tool.Error = "timeout", "timeout"
+				}
+				l.exchange(time.Date(2026, 3, 2+day, 0, i, 0, 0, time.UTC), bot, strconv.Itoa(i), llm, tool)
+			}
+		}
+	}
+	return l.report(t, func(_ *Events, o *Options) {
+		*o = Options{Period: parsePeriod(t, "2026-03-09", "2026-03-15"), Bot: filter.Bot, Channel: filter.Channel}.Charted()
+	})
+}
+
+var badWeekAndBadDay = map[string][7]int{failingBot: {30, 30, 30, 30, 30, 30, 30}, otherFailingBot: {5, 5, 40, 5, 5, 5, 5}}
+
+// chartTitle returns the title of the only chart with the given ID.
+func chartTitle(t *testing.T, page, id string) string {
+	t.Helper()
+	found := regexp.MustCompile(`<div class="panel chart" id="`+regexp.QuoteMeta(id)+`">\n<h3>(.*)</h3>\n<svg`).FindAllStringSubmatch(page, -1)
+	require.Len(t, found, 1, "charts with the ID %q", id)
+	return html.UnescapeString(found[0][1])
+}
+
+func TestWorseKPILinksToTheChartOnThePageOfItsBot(t *testing.T) {
+	controls := Controls{From: "2026-03-09", To: "2026-03-15", Channel: "web", Now: pageNow}
+	entries := failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay).page(controls.view(TimeRange{})).Overview.Changes[0].Entries
+	require.Len(t, entries, 4)
+	for _, entry := range entries {
+		address, err := url.Parse(entry.URL)
+		require.NoError(t, err)
+		require.Equal(t, url.Values{"from": {"2026-03-09"}, "to": {"2026-03-15"}, "channel": {"web"}, "bot": {entry.Bot}}, address.Query())
+		r := failingCalls(t, Pair{entry.Bot, "web"}, badWeekAndBadDay)
+		page := render(t, func(w io.Writer) error { return r.Page(w, controls) })
+		assert.Equal(t, entry.Name, chartTitle(t, page, address.Fragment))
+	}
+}
+
+func TestFileHasTheChartOfEachBotThatGotWorse(t *testing.T) {
+	r := failingCalls(t, Pair{}, badWeekAndBadDay)
+	page := render(t, r.HTML)
+	entries := r.page(nil).Overview.Changes[0].Entries
+	require.Len(t, entries, 4)
+	for _, entry := range entries {
+		assert.Equal(t, entry.Bot+": "+entry.Name, chartTitle(t, page, strings.TrimPrefix(entry.URL, "#")))
+	}
+}
+
+func TestWorseKPIHasACommandForItsBotAndTime(t *testing.T) {
+	r := failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay)
+	r.Why = func(kpi string, of Pair, span TimeRange) string {
+		if kpi != "Tool error rate" {
+			return ""
+		}
+		return fmt.Sprint(of, " ", span.displayName())
+	}
+	var commands []string
+	for _, match := range regexp.MustCompile(`<code.*?>([^<>]*)</code>`).FindAllStringSubmatch(render(t, r.HTML), -1) {
+		commands = append(commands, html.UnescapeString(match[1]))
+	}
+	require.Equal(t, []string{"{" + failingBot + " web} 9 to 15 March 2026", "{" + otherFailingBot + " web} Wednesday, 11 March 2026"}, commands)
+}
+
+func TestBadDayIsOmittedIfTheKPIImprovedOverall(t *testing.T) {
+	s := failingCalls(t, Pair{}, map[string][7]int{"shop": {0, 0, 40, 0, 0, 0, 0}}).summary()
+	require.Len(t, s.better.changes, 2)
+	require.Empty(t, s.worse.changes)
+}
