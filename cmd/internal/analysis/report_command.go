@@ -95,6 +95,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			if err != nil {
 				return err
 			}
+			r.Why = flags.suggestWhy(&p)
 			for _, note := range []string{r.ShortenedPeriodNote(), r.HistoryNote()} {
 				if note != "" && (format == "csv" || format == "json") {
 					fmt.Fprintln(std.Err, "bot-exporter:", note)
