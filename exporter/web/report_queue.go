@@ -35,6 +35,7 @@ type ReportConfig struct {
 	Zone    *time.Location
 	Windows []time.Duration // rolling windows for unique users
 	Log     *slog.Logger
+	Why     report.WhyCommand // may be nil
 }
 
 // Reporter calculates the reports for /report, one at a time. Identical requests share a calculation,

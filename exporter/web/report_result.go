@@ -63,6 +63,7 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 		made, err = r.make(ctx, s, j)
 	}
 	if err == nil {
+		made.Why = r.cfg.Why
 		result, err = renderReport(made, s.controls(e, r.cfg.Zone))
 	}
 	if err != nil {

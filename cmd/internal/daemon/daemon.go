@@ -168,6 +168,11 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 
 	// Start the web server and the background tasks.
+	clientConfig := d.nats
+	if clientConfig.Embedded != nil {
+		clientConfig = jetstream.Config{URLs: []string{clientConfig.Embedded.URL()}}
+	}
+	d.webOptions.ConnectionFlags = cli.ConnectionFlags(cli.WithAbsolutePaths(clientConfig), d.source)
 	reporter := d.newReporter(engine)
 	d.webOptions.Report = reporter
 	reload := func() (needsRestart string, err error) {
@@ -177,11 +182,6 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		return engine.Reload(d.reload, d.log.ApplyConfig)
 	}
 	d.webOptions.Log, d.webOptions.Windows = log, d.cfg.KPIs.Session.Windows
-	clientConfig := d.nats
-	if clientConfig.Embedded != nil {
-		clientConfig = jetstream.Config{URLs: []string{clientConfig.Embedded.URL()}}
-	}
-	d.webOptions.ConnectionFlags = cli.ConnectionFlags(cli.WithAbsolutePaths(clientConfig), d.source)
 	d.webOptions.ReportFlags = cli.LegacySettingFlags(d.storagePath)
 	if d.httpReload {
 		d.webOptions.Reload = reload

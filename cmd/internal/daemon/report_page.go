@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"runtime"
 	"runtime/metrics"
+	"slices"
 	"time"
 
 	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
@@ -72,6 +73,7 @@ func (d *daemon) newReporter(engine *exporter.Engine) *web.Reporter {
 	}
 	session := engine.ConfiguredSettings().KPIs.Session
 	c := web.ReportConfig{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger}
+	c.Why = analysis.SuggestWhy(slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags))
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = prometheusReports{source}.make
 		return web.NewReporter(c)
