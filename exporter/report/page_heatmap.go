@@ -3,7 +3,6 @@ package report
 import (
 	"fmt"
 	"math"
-	"slices"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -17,59 +16,54 @@ type heatmap struct {
 	BusiestHour, BusiestDay, Peak string
 	Hours                         []string
 	Days                          []heatmapRow
-	Totals                        []heatmapCell // by hour
+	AllDays                       []heatmapCell // by hour
 }
 
 type heatmapRow struct {
-	Name, Short, Total string
-	Cells              []heatmapCell
+	Name, Short, WholeDay string
+	Cells                 []heatmapCell
 }
 
 type heatmapCell struct {
-	Text, Tooltip string
+	Text, Tooltip string // Text is empty for an hour without data
 	Shade         int
 }
 
 // inHeatmap reports whether the heatmap shows the list to which the row belongs.
 func (b *pageBuilder) inHeatmap(row *Row) bool {
-	return b.Heatmap != nil && *b.Heatmap != [7][24]float64{} && len(b.By) == 0 &&
+	return b.traffic != nil && len(b.By) == 0 &&
 		(row.KPI == collectors.MessagesByHour.Name || row.KPI == collectors.MessagesByWeekday.Name)
 }
 
-func newHeatmap(messages *[7][24]float64) *heatmap {
-	byDay, byHour := make([]float64, 7), make([]float64, 24)
-	peakDay, peakHour := 0, 0
-	for day := range messages {
-		for hour, n := range messages[day] {
-			byDay[day], byHour[hour] = byDay[day]+zeroIfUnknown(n), byHour[hour]+zeroIfUnknown(n)
-			if n > zeroIfUnknown(messages[peakDay][peakHour]) {
-				peakDay, peakHour = day, hour
-			}
-		}
-	}
+func newHeatmap(w *weeklyTraffic) *heatmap {
 	dayName := func(day int) string { return time.Weekday((day + 1) % 7).String() }
 	hourName := func(hour int) string { return fmt.Sprintf("%02d:00 to %02d:00", hour, hour+1) }
-	describe := func(when string, n float64) string {
-		if math.Round(n) == 1 {
-			return when + " (1 message)"
+	describe := func(when string, a average) string { return when + " (" + a.describe() + ")" }
+	newCell := func(when string, a average) heatmapCell {
+		if !isKnown(a.messages) {
+			return heatmapCell{Tooltip: describe(when, a)}
 		}
-		return when + " (" + FormatValue(collectors.UnitCount, n) + " messages)"
+		return heatmapCell{Text: formatCompact(a.rounded()), Tooltip: describe(when, a)}
 	}
-	peak, busiestDay, busiestHour := messages[peakDay][peakHour], slices.Max(byDay), slices.Max(byHour)
+	busiestHour, inHour := w.busiestHour()
+	busiestDay, onDay := busiest(7, w.ofDay)
+	hourOfWeek, peak := busiest(7*24, func(i int) average { return w.at(i/24, i%24) })
 	h := &heatmap{
-		BusiestHour: describe(hourName(slices.Index(byHour, busiestHour)), busiestHour),
-		BusiestDay:  describe(dayName(slices.Index(byDay, busiestDay)), busiestDay),
-		Peak:        describe(dayName(peakDay)+", "+hourName(peakHour), peak),
+		BusiestHour: describe(hourName(busiestHour), inHour),
+		BusiestDay:  describe(dayName(busiestDay), onDay),
+		Peak:        describe(dayName(hourOfWeek/24)+", "+hourName(hourOfWeek%24), peak),
 	}
-	for hour, n := range byHour {
+	for hour := range 24 {
 		h.Hours = append(h.Hours, fmt.Sprintf("%02d", hour))
-		h.Totals = append(h.Totals, heatmapCell{Text: formatCompact(math.Round(n)), Tooltip: describe(hourName(hour), n)})
+		h.AllDays = append(h.AllDays, newCell(hourName(hour), w.ofHour(hour)))
 	}
-	for day := range messages {
-		row := heatmapRow{Name: dayName(day), Short: dayName(day)[:3], Total: formatInteger(byDay[day])}
-		for hour, n := range messages[day] {
-			row.Cells = append(row.Cells, heatmapCell{Text: formatCompact(math.Round(n)),
-				Tooltip: describe(row.Name+", "+hourName(hour), n), Shade: int(math.Ceil(heatmapShades * zeroIfUnknown(n/peak)))})
+	for day := range 7 {
+		row := heatmapRow{Name: dayName(day), Short: dayName(day)[:3], WholeDay: w.ofDay(day).number()}
+		for hour := range 24 {
+			a := w.at(day, hour)
+			c := newCell(row.Name+", "+hourName(hour), a)
+			c.Shade = int(math.Ceil(heatmapShades * zeroIfUnknown(a.messages/peak.messages)))
+			row.Cells = append(row.Cells, c)
 		}
 		h.Days = append(h.Days, row)
 	}

@@ -1,11 +1,7 @@
 package report
 
 import (
-	"cmp"
 	"slices"
-	"strings"
-
-	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // overview is the first part of the page.
@@ -24,12 +20,6 @@ type card struct {
 	Name, Hint, Target string
 	Figures            []figure
 	More               int // the number of figures that only the KPI's section shows
-}
-
-// highlight names the largest item of a list, or the worst row of a table.
-type highlight struct {
-	Name, Item, Value, Target string
-	Worse                     bool
 }
 
 const (
@@ -94,54 +84,4 @@ func (b *pageBuilder) summaryTable(t *Table) tableView {
 		}
 	}
 	return v
-}
-
-// outlierHighlights returns the worst row of each table that has outliers.
-func (b *pageBuilder) outlierHighlights() (list []highlight) {
-	for i := range b.Tables {
-		t := &b.Tables[i]
-		if len(t.Outliers) == 0 {
-			continue
-		}
-		o := t.Outliers[0]
-		list = append(list, highlight{Name: "Worst " + strings.ToLower(t.Columns[0].Name), Item: truncateName(t.Rows[o.Row][0].Text),
-			Value: t.Rows[o.Row][o.Column].Text + " " + strings.ToLower(t.Columns[o.Column].Name), Target: anchor(t.Module), Worse: true})
-	}
-	return list
-}
-
-// highlights returns the busiest hour and the largest items of the lists that readers ask about most.
-func (b *pageBuilder) highlights() (list []highlight) {
-	for _, of := range []struct{ name, kpi, one, many string }{
-		{"Top device", collectors.UsersOfDevices.Name, "user", "users"},
-		{"Top browser", collectors.UsersOfBrowsers.Name, "user", "users"},
-		{"Busiest hour", collectors.MessagesByHour.Name, "message", "messages"},
-		{"Top topic", "Chats by topic", "chat", "chats"}, // spelled out, so that this package compiles without the topics module
-		{"Most clicked button", collectors.ClicksByElement.Name, "click", "clicks"},
-		{"Agent with most thumbs down", collectors.DislikesByAgent.Name, "thumb down", "thumbs down"},
-	} {
-		rows := b.rowsOf(of.kpi)
-		if rows == nil || len(b.By) > 0 || b.isEmptyModule(rows[0].Module) {
-			continue
-		}
-		top := slices.MaxFunc(rows, func(x, y Row) int { return cmp.Compare(x.Value, y.Value) })
-		if top.Item == "" || !(top.Value > 0) {
-			continue
-		}
-		unit := of.many
-		if top.Value == 1 {
-			unit = of.one
-		}
-		h := highlight{Name: of.name, Item: top.Item, Value: FormatValue(top.Unit, top.Value) + " " + unit, Target: anchor(top.Module)}
-		for i := range b.Tables { // A table has the title of a button without its type and destination.
-			if t := &b.Tables[i]; t.Module == top.Module && len(t.Rows) > 0 && strings.HasPrefix(top.Item, t.Rows[0][0].Text+", ") {
-				h.Item = t.Rows[0][0].Text
-			}
-		}
-		if slices.ContainsFunc(rows, func(row Row) bool { return row.Value == top.Value && row.Item != top.Item }) {
-			h.Item += " (tied)"
-		}
-		list = append(list, h)
-	}
-	return list
 }

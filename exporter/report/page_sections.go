@@ -13,13 +13,14 @@ import (
 type pageBuilder struct {
 	*Report
 	controls *controlsView
-	compared bool    // the page shows previous values and changes
-	kpis     [][]Row // the rows of each KPI
-	tables   int     // the number of tables so far, for their IDs
+	compared bool           // the page shows previous values and changes
+	kpis     [][]Row        // the rows of each KPI
+	traffic  *weeklyTraffic // nil if there are no messages
+	tables   int            // the number of tables so far, for their IDs
 }
 
 func newPageBuilder(r *Report, controls *controlsView) *pageBuilder {
-	return &pageBuilder{Report: r, controls: controls, compared: r.isCompared(), kpis: r.rowsByKPI()}
+	return &pageBuilder{Report: r, controls: controls, compared: r.isCompared(), kpis: r.rowsByKPI(), traffic: r.weeklyTraffic()}
 }
 
 // section is the part of the page that shows one module.
@@ -95,7 +96,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		}
 		switch {
 		case b.inHeatmap(first):
-			s.Heatmap = newHeatmap(b.Heatmap)
+			s.Heatmap = newHeatmap(b.traffic)
 		case first.Item == "":
 			s.Figures = append(s.Figures, b.figures(rows)...)
 		case !b.inTable(first, b.Tables):

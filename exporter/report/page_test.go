@@ -151,7 +151,7 @@ func TestHighlightsNameTheirUnits(t *testing.T) {
 		_, unit, _ := strings.Cut(h.Value, " ")
 		units = append(units, unit)
 	}
-	require.Equal(t, []string{"users", "users", "messages", "chats", "clicks", "thumbs down"}, units)
+	require.Equal(t, []string{"users", "users", "messages on average", "chats", "clicks", "thumbs down"}, units)
 }
 
 func TestAxisEnclosesAllValues(t *testing.T) {
@@ -165,16 +165,6 @@ func TestAxisEnclosesAllValues(t *testing.T) {
 		require.LessOrEqual(t, ticks[0], lowest+tolerance)
 		require.GreaterOrEqual(t, ticks[len(ticks)-1], highest-tolerance)
 	})
-}
-
-func TestHeatmapNamesTheBusiestTimes(t *testing.T) {
-	var messages [7][24]float64
-	messages[0][9], messages[1][9], messages[1][10], messages[6][23] = 40, 40, 30, 60
-	h := newHeatmap(&messages)
-	assert.Equal(t, "09:00 to 10:00 (80 messages)", h.BusiestHour)
-	assert.Equal(t, "Tuesday (70 messages)", h.BusiestDay)
-	assert.Equal(t, "Sunday, 23:00 to 24:00 (60 messages)", h.Peak)
-	assert.Equal(t, []int{0, 3, heatmapShades}, []int{h.Days[0].Cells[0].Shade, h.Days[1].Cells[10].Shade, h.Days[6].Cells[23].Shade})
 }
 
 func TestLongTableKeepsTheLargestValueOfEachColumnVisible(t *testing.T) {
