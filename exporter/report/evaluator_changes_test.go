@@ -107,7 +107,7 @@ func TestEvaluationScoresAreReportedForEachEvaluatorWithoutAVerdict(t *testing.T
 			if c.want == nil {
 				title = "Significant changes" // the section that says that nothing changed
 			}
-			require.ElementsMatch(t, []string{title, "Bots"}, slices.Collect(maps.Keys(blocks)))
+			require.ElementsMatch(t, []string{title, "Bots", "Missing data"}, slices.Collect(maps.Keys(blocks)))
 			page := render(t, r.HTML)
 			require.NotRegexp(t, `class="[^"]*(better|worse)`, page)
 			require.Equal(t, c.want != nil, strings.Contains(page, "<h2>Evaluation scores that changed</h2>"))

@@ -274,9 +274,10 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 			{"bank: CSAT score", "4.00", "3.00", "+1.00"},
 		},
 		"Bots": {
-			{"bank", None, "2 000", "75.0%", None, "4.00", "950.00 EUR, 10.00 USD"},
-			{"shop", None, "1 000", "60.0%", None, "3.75", "250.00 EUR, 20.00 USD"},
+			{"bank", None, "2 000", "75.0%", "4.00", "950.00 EUR, 10.00 USD"},
+			{"shop", None, "1 000", "60.0%", "3.75", "250.00 EUR, 20.00 USD"},
 		},
+		"Missing data": nil,
 		"Money saved": {
 			{"Net savings in EUR", "2000.00", "1750.00", "+14%"},                          // chats × 4 EUR - cost: 800 × 4 - 1200 now, 500 × 4 - 250 before
 			{"LLM cost of a chat without repeat contact in EUR", "1.50", "0.50", "+200%"}, // 1200 / 800 now, 250 / 500 before

@@ -33,6 +33,9 @@ func (b *pageBuilder) overview() *overview {
 		if !rows[0].primary {
 			continue
 		}
+		if k := b.kpiOf(&rows[0]); k != nil && b.omitsMainKPI(k) {
+			continue
+		}
 		o.Cards = append(o.Cards, b.card(rows))
 		if c := b.chartOf(rows); c != nil {
 			c.ID = chartAnchor(rows[0].KPI)

@@ -3,6 +3,7 @@ package report
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -71,8 +72,13 @@ func (t *Table) addComparison(name string, row *Row) {
 	t.Rows = append(t.Rows, cells[:len(t.Columns)])
 }
 
-// isCompared reports whether the report shows previous values and changes.
-func (r *Report) isCompared() bool { return !r.startsWithFile() }
+// isCompared reports whether the report shows previous values and changes. It does so if any previous value is known.
+func (r *Report) isCompared() bool {
+	hasPrevious := func(rows []Row) bool {
+		return slices.ContainsFunc(rows, func(row Row) bool { return isKnown(row.Previous) })
+	}
+	return hasPrevious(r.Rows) || slices.ContainsFunc(r.perBot, func(k kpiByBot) bool { return hasPrevious(k.rows) })
+}
 
 // conventionsNote explains the report's times and units. It includes the given sentences, which apply to only one format.
 func (r *Report) conventionsNote(ofFormat ...string) string {

@@ -134,7 +134,7 @@ func (r *Report) significantChanges() (s summary) {
 	}
 	s.evaluators = mostSignificant(ofEvaluators)
 	s.evaluators.note = strings.TrimSpace("The meaning of a high score depends on the evaluator. " + s.evaluators.note)
-	if _, missing := r.comparisonGap(); len(ofKPIs)+len(ofEvaluators) == 0 && !missing {
+	if _, missing := r.comparisonGap(); len(ofKPIs)+len(ofEvaluators) == 0 && !missing && r.isCompared() {
 		s.noChangeNote = r.noChangeNote()
 	}
 	return s

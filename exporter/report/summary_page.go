@@ -116,7 +116,7 @@ func (r *Report) botTable(maxLines int) Table {
 		if len(k.rows) > 0 {
 			name, primary = k.rows[0].KPI, k.rows[0].primary
 		}
-		if !primary {
+		if !primary || r.omitsMainKPI(&k.KPI) {
 			continue
 		}
 		name, _, _ = strings.Cut(name, " by ")

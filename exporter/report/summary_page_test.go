@@ -136,10 +136,10 @@ func TestMoneySavedSubtractsOnlyCostsInSameCurrency(t *testing.T) {
 	page := summaryText(t, source, "2026-11-09", "2026-11-15", ChatValue{4, "EUR"})
 	lines := strings.Split(page["Money saved"], "\n")
 	require.Equal(t, []string{
-		"Net savings in EUR | 10.50 | – | ", "LLM cost in USD (not subtracted) | 2.00 | – | ",
-		"LLM cost of a chat without repeat contact in EUR | 0.50 | – | ", "LLM cost of a chat without repeat contact in USD | 0.67 | – | ",
+		"Net savings in EUR | 10.50", "LLM cost in USD (not subtracted) | 2.00",
+		"LLM cost of a chat without repeat contact in EUR | 0.50", "LLM cost of a chat without repeat contact in USD | 0.67",
 	}, lines[:4])
-	require.True(t, strings.HasPrefix(lines[4], "Unpriced LLM calls | 1 | – | "), lines[4])
+	require.Regexp(t, `^Unpriced LLM calls \| 1\D`, lines[4])
 	require.Contains(t, lines[4], "LLM costs in USD are not converted or subtracted")
 }
 

@@ -182,40 +182,6 @@ func (r *Report) missingCostsNote() string {
 		", which the input does not show."
 }
 
-// noteEmptyModule records the module in r.emptyModules if the input supports none of its KPIs.
-func (r *Report) noteEmptyModule(m *collectors.Module) {
-	for i := range m.KPIs {
-		if r.missingSignal(&m.KPIs[i], Pair{}) == nil {
-			return
-		}
-	}
-	if i := slices.IndexFunc(m.Signals, func(s collectors.Signal) bool { return r.lacks(&s, Pair{}) }); i >= 0 {
-		r.emptyModules = append(r.emptyModules, emptyModule{m.Title, &m.Signals[i]})
-	}
-}
-
-// emptyModule is a module that the text table and the HTML page mention instead of showing it.
-type emptyModule struct {
-	title   string
-	missing *collectors.Signal
-}
-
-func (r *Report) isEmptyModule(title string) bool {
-	return slices.ContainsFunc(r.emptyModules, func(m emptyModule) bool { return m.title == title })
-}
-
-// missingData returns the section of the summary page that lists the modules without data.
-func (r *Report) missingData() Table {
-	var titles, signals []string
-	for _, m := range r.emptyModules {
-		if titles = append(titles, m.title); !slices.Contains(signals, m.missing.Name) {
-			signals = append(signals, m.missing.Name)
-		}
-	}
-	return Table{Title: "Missing data",
-		Note: "The input has no " + joinWords(signals, "or") + ", so the report omits these sections: " + strings.Join(titles, ", ") + "."}
-}
-
 // rowsByKPI returns the rows for human readers, with one element for each KPI. A KPI that is unknown
 // in all of its rows gets a single row.
 func (r *Report) rowsByKPI() (list [][]Row) {
