@@ -22,7 +22,7 @@ func TestFirstReportHasNoEmptyColumnsOrSections(t *testing.T) {
 			assert.Contains(t, text, "The report omits the sections for which nothing was counted: Topics, Handover, Feedback, "+
 				"User satisfaction, Clicks, Agents and workflows, Custom events, Language models, Tools, Quality.")
 			assert.NotRegexp(t, `>Previous<|>Change<|  previous +change|"pp"|&#34;pp`, text)
-			assert.NotRegexp(t, `Chat handover rate|Chats without requests|CSAT score|Tool calls`, text)
+			assert.NotRegexp(t, `Chat handover rate|Chats without requests|CSAT score|Tool calls|Top device`, text)
 			assert.Contains(t, text, "Containment rate")
 		})
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 )
 
 // WhyCommand returns a shell command that looks for the cause of a change in a KPI, for the given bot, channel and time range.
@@ -59,6 +60,9 @@ func (b *pageBuilder) changeList(title, verdict string, group changeGroup) chang
 			entry.URL = b.urlOfFigure(c)
 		}
 		list.Entries = append(list.Entries, entry)
+	}
+	if slices.ContainsFunc(list.Entries, func(e changeEntry) bool { return e.Command != "" }) {
+		list.Note = strings.TrimSpace(list.Note + " To look for a cause, copy its command and run it while the events are still stored.")
 	}
 	return list
 }

@@ -11,6 +11,7 @@ type Controls struct {
 	From, To, Bot, Channel string    // the selection, as in the request
 	Bots, Channels         []string  // the choices of the filter menus
 	Now                    time.Time // the current time, in the time zone of the report
+	InProgress             bool      // the report is still being calculated, so a MessagePage reloads itself
 }
 
 // presets are the periods that the picker offers. They are relative, so that a bookmark keeps its meaning.
@@ -34,6 +35,7 @@ type controlsView struct {
 	Presets, Downloads  []link
 	FieldType, From, To string // the type and the values of the two date fields
 	Menus               []menu
+	ReloadURL           string // the address of the selection if the page reloads itself, and "" otherwise
 	request             Controls
 }
 
@@ -48,6 +50,9 @@ func (c Controls) view(selected TimeRange) *controlsView {
 		{"bot", "Bot", "All bots", c.Bot, withChoice(c.Bots, c.Bot)},
 		{"channel", "Channel", "All channels", c.Channel, withChoice(c.Channels, c.Channel)},
 	}}
+	if c.InProgress {
+		v.ReloadURL = c.url("")
+	}
 	// A date field cannot hold a time of day or an invalid value, so such a selection stays in text fields.
 	if !selected.From.IsZero() && selected.From.Equal(startOf(selected.From, Day)) && selected.To.Equal(startOf(selected.To, Day)) {
 		v.FieldType, v.From, v.To = "date", selected.From.Format(time.DateOnly), startOfDate(selected.To, 0, -1).Format(time.DateOnly)

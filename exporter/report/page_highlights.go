@@ -72,7 +72,8 @@ func (b *pageBuilder) largestItem(name, kpi, one, many string) highlight {
 		return highlight{}
 	}
 	top := slices.MaxFunc(rows, func(x, y Row) int { return cmp.Compare(x.Value, y.Value) })
-	if top.Item == "" || !(top.Value > 0) {
+	neverReported := len(rows) == 1 && top.Item == "unknown" // as with a bot that sends no device
+	if top.Item == "" || neverReported || !(top.Value > 0) {
 		return highlight{}
 	}
 	unit := many

@@ -121,11 +121,9 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 		t.Note = strings.TrimSpace(t.Remark + " " + t.Note)
 		s.Tables = append(s.Tables, b.table(t, len(t.Columns)))
 	}
-	// A wide table takes the place of the chart, which then fits only below a short list of figures.
-	crowded := len(s.Tables) > 0 && s.Tables[0].Width == "wide"
-	if s.Stacked = crowded && len(s.Figures) <= maxStackedFigures; s.Stacked || !crowded {
-		s.Chart = b.leadChart(kpis)
-	}
+	// Below a short list of figures, the chart leaves room for a wide table next to it.
+	s.Stacked = len(s.Tables) > 0 && s.Tables[0].Width == "wide" && len(s.Figures) <= maxStackedFigures
+	s.Chart = b.leadChart(kpis)
 	return s
 }
 

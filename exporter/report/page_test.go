@@ -205,7 +205,8 @@ func TestSectionChartsItsMainKPI(t *testing.T) {
 		}
 	}
 	for module, want := range map[string]string{
-		"Messages": "Messages", "Feedback": "Positive feedback rate", "User satisfaction": "CSAT score", "Tools": "Tool error rate",
+		"Messages": "Messages", "Agents and workflows": "Run success rate",
+		"Feedback": "Positive feedback rate", "User satisfaction": "CSAT score", "Tools": "Tool error rate",
 	} {
 		assert.Equal(t, want, charts[module], module)
 	}

@@ -1,6 +1,14 @@
 "use strict";
-/* global document, setTimeout, URL */
+/* global document, location, setTimeout, URL */
 // The page is complete without this script.
+
+// Browsers do not obey the Refresh header of a progress page if its address has a fragment, and location.reload would not
+// scroll to the fragment. An empty parameter makes the address differ from the current address without changing its meaning.
+if (document.getElementById("reload") && location.hash) {
+  const url = new URL(location.href);
+  url.search = url.search.endsWith("&") ? url.search.slice(0, -1) : url.search + "&";
+  location.replace(url);
+}
 
 // Applies the menus of bots and channels at once.
 for (const menu of document.querySelectorAll(".controls select")) {
