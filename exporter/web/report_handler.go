@@ -117,7 +117,9 @@ func (h reportHandler) wait(w http.ResponseWriter, r *http.Request, j *reportJob
 // writeMessage responds with a message instead of a report.
 func (h reportHandler) writeMessage(w http.ResponseWriter, q reportRequest, m *ReportError) {
 	var page bytes.Buffer
-	if q.format != "html" || report.MessagePage(&page, q.controls(h.engine, h.cfg.Zone), m.Title, m.Text) != nil {
+	controls := q.controls(h.engine, h.cfg.Zone)
+	controls.InProgress = m.Status == http.StatusAccepted
+	if q.format != "html" || report.MessagePage(&page, controls, m.Title, m.Text) != nil {
 		http.Error(w, m.Error(), m.Status)
 		return
 	}
