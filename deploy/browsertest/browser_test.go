@@ -64,6 +64,11 @@ func eval[T any](b tab, format string, args ...any) T {
 	return v
 }
 
+// run returns an action that runs JavaScript statements.
+func (b tab) run(script string) chromedp.Action[chromedp.Void] {
+	return chromedp.Evaluate[chromedp.Void](script + "; undefined")
+}
+
 func (b tab) disableScripts() {
 	b.t.Helper()
 	_, err := chromedp.Call(b.ctx, emulation.SetScriptExecutionDisabled, emulation.SetScriptExecutionDisabledParams{Value: true})
@@ -95,7 +100,7 @@ func (b tab) click(selector, text string) chromedp.Action[chromedp.Void] {
 	at := eval[[]float64](b, `{
 		const element = [...document.querySelectorAll(%q)].find((e) => %[2]q === "" || e.textContent === %[2]q);
 		element.scrollIntoView({ block: "center" });
-		const box = element.getBoundingClientRect();
+		const box = element.getClientRects()[0]; // A link can have several lines.
 		[box.x + box.width / 2, box.y + box.height / 2];
 	}`, selector, text)
 	return chromedp.MouseClickXY(at[0], at[1])

@@ -12,6 +12,7 @@ import (
 	"time"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -111,6 +112,45 @@ func TestReportPage(t *testing.T) {
 			[]string{b.field("from"), b.field("to"), b.field("bot"), b.field("channel")})
 	})
 
+	t.Run("a menu applies at once and a preset keeps it", func(t *testing.T) {
+		b := open(t, true)
+		b.fill("bot", "shop")
+		// A list that the mouse opens is not part of the page, so the test sends the event with which such a list closes.
+		b.load(b.run(`document.forms[0].bot.dispatchEvent(new Event("change"))`))
+		require.Equal(t, []string{"51"}, b.texts(clicks))
+		b.load(b.click(".presets a", "Last 7 days"))
+		require.Equal(t, "shop", b.field("bot"))
+	})
+
+	t.Run("the keyboard can pass over choices and applies with Enter", func(t *testing.T) {
+		b := open(t, true)
+		b.do(b.run(`document.forms[0].addEventListener("submit", () => (window.isSubmitted = true)); document.forms[0].bot.focus()`))
+		b.do(chromedp.KeyEvent(kb.ArrowDown), chromedp.KeyEvent(kb.ArrowDown))
+		require.Equal(t, "shop", b.field("bot"))
+		require.False(t, eval[bool](b, "window.isSubmitted === true"))
+		require.Contains(t, eval[string](b, `document.querySelector(".presets a").href`), "bot=shop", "a preset keeps the pending choice")
+		b.load(chromedp.KeyEvent(kb.Enter))
+		require.Equal(t, []string{"51"}, b.texts(clicks))
+	})
+
+	t.Run("a first report has no empty columns or sections", func(t *testing.T) {
+		b := open(t, true)
+		assert.NotContains(t, b.texts("th"), "Previous")
+		assert.Contains(t, b.texts(".module > h2"), "Clicks")
+		assert.NotContains(t, b.texts(".module > h2"), "Tools")
+	})
+
+	t.Run("the clicks do not cover the destinations on a phone", func(t *testing.T) {
+		b := open(t, true)
+		b.do(chromedp.EmulateViewport(390, 900))
+		edges := eval[[]float64](b, `{
+			const [destination, clicks] = [...document.querySelector("#clicks .scroll tbody tr").cells].slice(-2);
+			[destination.getBoundingClientRect().right, clicks.getBoundingClientRect().left, clicks.getBoundingClientRect().right];
+		}`)
+		assert.LessOrEqual(t, edges[0], edges[1])
+		assert.LessOrEqual(t, edges[2], 390.0, "the clicks must be in view without scrolling")
+	})
+
 	t.Run("the downloads keep the selection", func(t *testing.T) {
 		b := newTab(browser, t)
 		b.load(chromedp.Navigate(recent + "&bot=shop&channel=voice"))
@@ -157,7 +197,7 @@ func TestReportPage(t *testing.T) {
 
 	t.Run("the page fits phones and large screens", func(t *testing.T) {
 		b := open(t, true)
-		for _, width := range []int64{400, 700, 1300} {
+		for _, width := range []int64{390, 700, 1300} {
 			b.do(chromedp.EmulateViewport(width, 900))
 			overflow := eval[int](b, "document.documentElement.scrollWidth - document.documentElement.clientWidth")
 			assert.Zero(t, overflow, "pixels of horizontal scrolling at a width of %d", width)

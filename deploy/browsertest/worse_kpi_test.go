@@ -1,0 +1,51 @@
+package browsertest
+
+import (
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"testing"
+
+	"github.com/chromedp/chromedp"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+// In the demo, a release broke the tool "orders" of the bot "shop" last week.
+func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
+	chromium := proctest.Tool(t, "CHROMIUM")
+	program := proctest.Program(t)
+	anyPort := proctest.Loopback() + ":0"
+	command := exec.Command(program, "demo", "--speed=0.1", "--time.zone=Asia/Tokyo", "--nats.embedded.address=127.0.0.1:0",
+		"--web.listen-address="+anyPort, "--receive.listen-address="+anyPort)
+	command.Env = append(os.Environ(), "TMPDIR="+t.TempDir())
+	p := proctest.Start(t, command)
+	demo := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\n`))}
+	demo.Ready()
+	host, _, err := net.SplitHostPort(demo.Address)
+	require.NoError(t, err)
+	b := newTab(startChromium(t, chromium, host), t)
+	b.load(chromedp.Navigate(demo.URL() + "/report"))
+
+	const link = `.changes.worse a[href*="bot=shop"][href$="#chart-tool-error-rate"]`
+	why := eval[string](b, `document.querySelector(%q).closest("tr").nextElementSibling.textContent`, link)
+	b.load(b.click(link, ""))
+	assert.Equal(t, "shop", b.field("bot"))
+	assert.Equal(t, []string{"Tool error rate"}, b.texts(".chart:target h3"))
+	proctest.Until(t, "the chart is in view", func() bool {
+		return eval[bool](b, `{
+			const box = document.querySelector(".chart:target svg").getBoundingClientRect();
+			box.top >= 0 && box.bottom <= innerHeight;
+		}`)
+	}, nil)
+
+	shell := exec.Command("sh", "-c", why)
+	shell.Env = append(os.Environ(), "PATH="+filepath.Dir(program))
+	pasted := proctest.Start(t, shell)
+	require.Equal(t, 0, pasted.ExitCode(), pasted)
+	assert.Regexp(t, `(?i)Likely cause: .*order`, pasted.Out.String())
+}
