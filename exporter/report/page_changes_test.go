@@ -92,7 +92,8 @@ func TestWorseKPIHasACommandForItsBotAndTime(t *testing.T) {
 	for _, match := range regexp.MustCompile(`<code.*?>([^<>]*)</code>`).FindAllStringSubmatch(render(t, r.HTML), -1) {
 		commands = append(commands, html.UnescapeString(match[1]))
 	}
-	require.Equal(t, []string{"{" + failingBot + " web} 9 to 15 March 2026", "{" + otherFailingBot + " web} Wednesday, 11 March 2026"}, commands)
+	want := []string{"{" + failingBot + " web} 9 to 15 March 2026", "{" + otherFailingBot + " web} Wednesday, 11 March 2026"}
+	require.Equal(t, want, commands)
 }
 
 func TestBadDayIsOmittedIfTheKPIImprovedOverall(t *testing.T) {

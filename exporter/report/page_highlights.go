@@ -68,7 +68,7 @@ func (b *pageBuilder) busiestHour() highlight {
 // singular and the plural of what the KPI counts.
 func (b *pageBuilder) largestItem(name, kpi, one, many string) highlight {
 	rows := b.rowsOf(kpi)
-	if rows == nil || b.isEmptyModule(rows[0].Module) {
+	if len(rows) == 0 || b.isEmptyModule(rows[0].Module) {
 		return highlight{}
 	}
 	top := slices.MaxFunc(rows, func(x, y Row) int { return cmp.Compare(x.Value, y.Value) })

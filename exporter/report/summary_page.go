@@ -98,8 +98,9 @@ func (r *Report) summary() summary {
 		s.tables = append(s.tables, r.missingData())
 	}
 	linesLeft := linesPerPage - headingLines
-	for _, t := range s.asTables() {
-		linesLeft -= len(t.Rows) + headingLines
+	sections := s.asTables()
+	for i := range sections {
+		linesLeft -= len(sections[i].Rows) + headingLines
 	}
 	s.tables = slices.Insert(s.tables, at, r.botTable(max(linesLeft, minBotLines)))
 	return s

@@ -59,7 +59,8 @@ func (r *Report) withBreakdowns() *Sheet {
 func unlistedColumns(catalog []*collectors.Module) (list []*collectors.Module) {
 	for _, module := range catalog {
 		columns := &collectors.Module{Title: module.Title}
-		for _, b := range module.Breakdowns {
+		for n := range module.Breakdowns {
+			b := &module.Breakdowns[n]
 			for i := range b.Columns {
 				if c := &b.Columns[i]; !c.Listed {
 					columns.KPIs = append(columns.KPIs, c.KPI)
@@ -75,7 +76,8 @@ func unlistedColumns(catalog []*collectors.Module) (list []*collectors.Module) {
 func (m *builder) buildTableQuery(o Options, catalog []*collectors.Module) {
 	columns := &collectors.Module{}
 	for _, module := range catalog {
-		for _, b := range module.Breakdowns {
+		for n := range module.Breakdowns {
+			b := &module.Breakdowns[n]
 			for i := range b.Columns {
 				columns.KPIs = append(columns.KPIs, b.Columns[i].KPI)
 			}

@@ -44,8 +44,9 @@ func (r *Report) Table(w io.Writer) error {
 		}
 	}
 	summary := r.summary()
-	for _, t := range summary.asTables() {
-		align(out, t.textLines(len(t.Rows), nil), 1)
+	sections := summary.asTables()
+	for i := range sections {
+		align(out, sections[i].textLines(len(sections[i].Rows), nil), 1)
 	}
 	for i := range tables {
 		shown := min(len(tables[i].Rows), maxListItems)
