@@ -3,10 +3,12 @@ package web
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"fmt"
 	"mime"
 	"net/http"
 	"net/url"
+	"slices"
 	"strings"
 	"time"
 	"unicode"
@@ -131,6 +133,11 @@ func (h reportHandler) writeMessage(w http.ResponseWriter, q reportRequest, m *R
 // flagsToParameters adapts the errors of report.ParsePeriod, which mention the flags of the command.
 var flagsToParameters = strings.NewReplacer("--from=", "from=", "--to=", "to=", "--from", `"from"`, "--to", `"to"`)
 
+// errSegmentParameter rejects the only unknown parameter that is not ignored. A report on all
+// segments could otherwise be taken for the report on one customer, and be sent to that customer.
+var errSegmentParameter = errors.New(`unsupported parameter "segment": the report cannot be limited to one segment; ` +
+	"remove the parameter and see the report's Segments table, or use --segment with the commands why, chats and verdict")
+
 // parseReportRequest parses the query string. If it fails, the result holds the valid parameters.
 func parseReportRequest(r *http.Request) (reportRequest, error) {
 	values, err := url.ParseQuery(r.URL.RawQuery)
@@ -149,6 +156,9 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 	if q.format = cmp.Or(strings.ToLower(get("format")), "html"); contentTypes[q.format] == "" {
 		err = fmt.Errorf(`invalid "format": expected html, csv or json, but got %q`, q.format)
 		q.format = "html"
+	}
+	if slices.ContainsFunc(values["segment"], func(v string) bool { return v != "" }) {
+		err = errSegmentParameter
 	}
 	q.browser = q.format == "html" && strings.Contains(r.Header.Get("Accept"), "text/html")
 	return q, err
