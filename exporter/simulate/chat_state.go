@@ -156,6 +156,9 @@ func (s *Simulator) secondTab(first int32) {
 // plan draws the chat's length and whether it involves ratings or a handover.
 func (s *Simulator) plan(c *chat) {
 	b := s.behavior(c.botChannel, s.currentTime())
+	if share, ok := s.cfg.SegmentHandoverShares[c.botChannel.role.segment(c.user)]; ok {
+		b.HandoverShare = share
+	}
 	ch := &channels[c.botChannel.channel]
 	c.silent = s.chance(b.SilentShare)
 	c.ratesReplies = s.chance(0.22)

@@ -33,12 +33,19 @@ type Config struct {
 	Incidents   []Incident   // scheduled failures
 	BadReleases []BadRelease // scheduled releases that break one tool of one bot
 
+	// SegmentHandoverShares replaces Behavior.HandoverShare for the users of the given segments, such
+	// as "business". Only a Shop has segments.
+	SegmentHandoverShares map[string]float64
+
 	// Adjust, if set, changes the behavior of bots and users over simulated time, for example to
 	// trigger an alert in a drill. It receives the default behavior in b and may modify it. It is
 	// called before every random decision that depends on Behavior, so a change also affects chats
 	// in progress. The simulation is only deterministic if Adjust depends on nothing but its
 	// arguments.
 	Adjust func(at time.Time, bot, channel string, b *Behavior)
+	// PeakLoad is the highest Behavior.Load that Adjust may set; MaxLoad if not positive. A lower
+	// value makes the simulation faster.
+	PeakLoad float64
 }
 
 // Bot describes one simulated bot.
@@ -60,7 +67,7 @@ const (
 // Behavior describes how a bot and its users behave. Shares range from 0 to 1 and are approximate,
 // because they influence each other.
 type Behavior struct {
-	Load          float64 // multiplier for the rate of new chats, from MinLoad to MaxLoad
+	Load          float64 // multiplier for the rate of new chats, from MinLoad to Config.PeakLoad
 	HandoverShare float64 // fraction of chats with a user message that get a handover request; decided when the chat starts
 	AcceptShare   float64 // fraction of requests for a live handover that a human agent accepts during working hours
 	OperatorWait  float64 // median seconds until a human agent accepts a handover request
@@ -140,6 +147,9 @@ func (c Config) withDefaults() Config {
 	}
 	if len(c.Bots) == 0 {
 		c.Bots = []Bot{{"shop", Shop, 0.6}, {"bank", Bank, 0.4}}
+	}
+	if c.PeakLoad <= 0 {
+		c.PeakLoad = MaxLoad
 	}
 	if c.Location == nil {
 		c.Location = time.UTC

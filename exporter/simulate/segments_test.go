@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 func TestShopSendsTheSegmentOfTheUserOncePerChat(t *testing.T) {
@@ -28,4 +30,18 @@ func TestShopSendsTheSegmentOfTheUserOncePerChat(t *testing.T) {
 	}
 	assert.Len(t, sizes, len(plans))
 	assert.Greater(t, sizes["free"], 5*sizes["enterprise"], "the segments must differ in size")
+}
+
+func TestSegmentHandoverShareAffectsOnlyItsSegment(t *testing.T) {
+	s := New(Config{Seed: 1, Start: monday, Flat: true, SegmentHandoverShares: map[string]float64{"plus": 0}})
+	segments, requests := map[string]string{}, map[string]int{}
+	for range 50_000 {
+		_, e := s.Next()
+		segments[e.Chat] = cmp.Or(segments[e.Chat], e.Segment)
+		if e.Kind == event.HandoverRequested {
+			requests[segments[e.Chat]]++
+		}
+	}
+	// A quick return can put a user into a chat that was planned for another segment.
+	assert.Greater(t, requests["family"], 10*(1+requests["plus"]), "the segment plus must have almost no handovers")
 }

@@ -219,7 +219,7 @@ func (s *Simulator) acceptArrival(a task) bool {
 		intensity = weeklyPatterns[l.role].at(at)
 	}
 	if s.cfg.Adjust != nil {
-		intensity *= min(max(s.behavior(l, at).Load, MinLoad), MaxLoad)
+		intensity *= min(max(s.behavior(l, at).Load, MinLoad), s.cfg.PeakLoad)
 	}
 	if s.during(holiday) {
 		intensity *= holidayLoad
@@ -234,7 +234,7 @@ func (s *Simulator) peakIntensity(l *botChannel) float64 {
 		bound = weeklyPatterns[l.role].peak
 	}
 	if s.cfg.Adjust != nil {
-		bound *= MaxLoad
+		bound *= s.cfg.PeakLoad
 	}
 	return bound
 }
