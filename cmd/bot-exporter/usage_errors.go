@@ -11,6 +11,7 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/typo"
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
@@ -66,6 +67,9 @@ func (u usage) currentName(name string) string {
 // explain returns the message for a parse error. It identifies the flag with an invalid value, or
 // suggests a correction for a misspelled name.
 func (u usage) explain(err error) string {
+	if remedy := u.knownRemedy(err); remedy != "" {
+		return fmt.Sprintf("%s; %s", err, remedy)
+	}
 	if suggestion := typo.Suggest(u.app, u.parsed); suggestion != "" {
 		if name, isFlag := strings.CutPrefix(suggestion, "--"); isFlag {
 			suggestion = "--" + u.currentName(name)
@@ -89,6 +93,23 @@ func (u usage) explain(err error) string {
 		return fmt.Sprintf("invalid --%s=%s: %s%s; try --help", f.Name, s.value, requirement, u.envSuffix("--"+f.Name))
 	}
 	return err.Error() + "; try --help"
+}
+
+// knownRemedy returns the advice for a common mistake that is not a misspelling, or "" for any other error.
+func (u usage) knownRemedy(err error) string {
+	if u.parsed == nil || u.parsed.SelectedCommand == nil {
+		return ""
+	}
+	switch u.parsed.SelectedCommand.FullCommand() + ": " + err.Error() {
+	case "serve: unexpected version":
+		return "did you mean --version?"
+	case "why: required argument 'name' not provided":
+		return "valid names are " + strings.Join(why.Names(), ", ")
+	case "report: unknown long flag '--segment'":
+		return "the report cannot be limited to one segment; remove the flag and see the report's Segments table, or use --segment " +
+			"with the commands why, chats and verdict"
+	}
+	return ""
 }
 
 var (
