@@ -13,6 +13,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"golang.org/x/tools/txtar"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -28,8 +29,11 @@ func transcript(t *testing.T, command string) string {
 	var out, errOut strings.Builder
 	code := run(t.Context(), strings.Fields(command), nil, &out, &errOut)
 	text := strings.ReplaceAll(out.String(), "\r\n", "\n")
+	dir, err := os.Getwd()
+	require.NoError(t, err)
+	paths := strings.NewReplacer(cli.SuggestedProgram(), "bot-exporter", dir, "DIR") // Suggested commands have absolute paths.
 	for line := range strings.Lines(logNoise.ReplaceAllString(errOut.String(), "$1 ")) {
-		text += "! " + line
+		text += "! " + paths.Replace(line)
 	}
 	if code != 0 {
 		text += "exit code " + strconv.Itoa(code) + "\n"

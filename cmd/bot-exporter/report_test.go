@@ -253,7 +253,8 @@ func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 	for _, command := range []string{"report", "backfill", "chats", "verdict", "why BotSilent"} {
 		code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url="+url)...)
 		require.Equal(t, 1, code, command)
-		require.Contains(t, text, "bot-exporter: stream BOT_EVENTS has no valid events; to see why, run \"bot-exporter check --nats --explain\"", command)
+		require.Contains(t, text, "bot-exporter: stream BOT_EVENTS has no valid events; to see why, run ", command)
+		require.Contains(t, text, " check --nats --nats.url="+url+`"`, command)
 	}
 }
 

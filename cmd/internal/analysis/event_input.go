@@ -57,6 +57,10 @@ type eventInput struct {
 	largeStream stream.Extent // the whole stream, if ranges is set
 	budget      uint64        // size of the largest stream that the why and verdict commands read whole
 
+	// check is the command line that validates the same input. It is empty if the exporter itself reads the stream.
+	check      string
+	streamSize uint64 // number of messages in the stream, as far as the last read has shown
+
 	expired  bool     // the stream has lost its oldest messages
 	warnings []string // about the events that were read last
 	fileEnd  int64    // time of the file's last message, in Unix nanoseconds; 0 for the stream
@@ -73,6 +77,7 @@ func (f *inputFlags) newInput(std cli.Stdio, name string) (eventInput, error) {
 	p.cfg.Partition, _, errs[2] = f.partition.Apply(&p.source)
 	p.file, errs[3] = inputfile.New(f.AnalysisFlags, p.cfg, std, p.log.Logger)
 	p.nats = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
+	p.check = f.checkCommand(&p)
 	return p, errors.Join(errs[:]...)
 }
 
@@ -174,9 +179,9 @@ func (p *eventInput) readEvents(ctx context.Context, set *collectors.Set) (end t
 		end, err = p.readStream(ctx, set)
 	}
 	if rejected := sumCounter(set, collectors.EventsRejected); err == nil && rejected > 0 {
-		const text = "rejected events are missing from the results; to see why they were rejected, run bot-exporter check"
-		p.log.Warn(text, "events", rejected)
-		p.warnings = append(p.warnings, fmt.Sprintf("%s (%s)", text, cli.Plural(int(rejected), "event")))
+		const text = "rejected events are missing from the results"
+		p.log.Warn(text+"; to see why they were rejected, run this command", "command", p.checkAllCommand(), "events", rejected)
+		p.warnings = append(p.warnings, fmt.Sprintf("%s (%s); %s", text, cli.Plural(int(rejected), "event"), p.rejectionHint()))
 	}
 	return end, err
 }
@@ -202,8 +207,8 @@ var ErrNoValidEvents = errors.New("no valid events")
 func (p *eventInput) readStream(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
 	o := p.streamOptions
 	o.Ranges = p.ranges
+	var done, all atomic.Uint64
 	if o.Progress == nil {
-		var done, all atomic.Uint64
 		defer cli.ShowProgress(p.std.Err, p.log.Logger, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })()
 		o.Progress = func(n, total uint64) {
 			done.Store(n)
@@ -216,8 +221,10 @@ func (p *eventInput) readStream(ctx context.Context, set *collectors.Set) (end t
 	}
 	defer disconnect()
 	read, err := count.Stream(ctx, p.cfg, set, source, p.log.Logger, o)
-	if p.expired = read.Expired; err == nil && allRejected(set) {
-		err = fmt.Errorf(`stream %s has %w; to see why, run "bot-exporter check --nats --explain"`, p.source.Stream, ErrNoValidEvents)
+	p.expired = read.Expired
+	p.streamSize = max(all.Load(), p.largeStream.Messages)
+	if err == nil && allRejected(set) {
+		err = fmt.Errorf("stream %s has %w; %s", p.source.Stream, ErrNoValidEvents, p.rejectionHint())
 	}
 	return read.Opened, err
 }

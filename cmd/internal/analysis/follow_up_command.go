@@ -23,13 +23,10 @@ type followUp struct {
 // files, but never contain a credential.
 func (f *inputFlags) newFollowUp(p *eventInput) followUp {
 	next := followUp{program: cli.SuggestedProgram(), flags: slices.Concat(f.SuggestedFlags(), f.settings.SuggestedFlags(p.cfg))}
-	next.segment, next.check = f.Segment, next.command("", "check")
+	next.segment, next.check = f.Segment, p.checkAllCommand()
 	if p.file == nil {
-		// The check command has no --partition, so it gets the partition's own stream and subjects.
-		conn := cli.WithAbsolutePaths(p.nats)
-		next.check = strings.Join(append([]string{next.check, "--nats"}, cli.ConnectionFlags(conn, p.source)...), " ")
 		source, _ := f.broker.SourceOptions() // newInput has reported the error
-		next.flags = append(next.flags, cli.ConnectionFlags(conn, source)...)
+		next.flags = append(next.flags, cli.ConnectionFlags(cli.WithAbsolutePaths(p.nats), source)...)
 	}
 	next.flags = slices.Concat(next.flags, f.partition.SuggestedFlags(), f.settings.SuggestedStoragePath())
 	if span, err := parseTimeRange("", "to", f.To, p.cfg.KPIs.Session.Location); err == nil && f.To != "" {

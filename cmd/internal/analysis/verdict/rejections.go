@@ -100,8 +100,7 @@ func (c *Collector) compareRejections(p *periods) (risen []Rejection, doubts []s
 		total += n
 	}
 	if total > maxUnexplainedRate*float64(max(minUsers, p.new.chats())) {
-		doubts = append(doubts, fmt.Sprintf("%.0f rejected events cannot be attributed to either release. To see why they were "+
-			"rejected, run bot-exporter check.", total))
+		doubts = append(doubts, fmt.Sprintf("%.0f rejected events cannot be attributed to either release.", total))
 	}
 	return risen, doubts
 }
