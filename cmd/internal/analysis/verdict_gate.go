@@ -89,7 +89,7 @@ func (g *gate) wait(ctx context.Context, deadline time.Time, judge judgeFunc) (*
 		case err == nil && needsMoreChats(r):
 			status = fmt.Sprintf("The release has %s and needs about %d more", cli.Plural(r.New, "finished chat"), r.ChatsNeeded)
 			everRead, next = true, min(2*next, longest)
-		case errors.Is(err, verdict.ErrNoChats) || errors.Is(err, errNoChatsMatch) || errors.Is(err, errNoSegmentMatch):
+		case errors.Is(err, verdict.ErrNoChats), errors.Is(err, errNoEvents), errors.Is(err, errNoChatsMatch), errors.Is(err, errNoSegmentMatch):
 			status = fmt.Sprintf("There is nothing to compare yet (%v)", err)
 			everRead, next = true, min(2*next, longest)
 		case jetstream.IsUnavailable(err) && (everRead || g.now().Sub(start) < firstReadTimeout):

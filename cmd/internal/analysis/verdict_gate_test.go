@@ -55,6 +55,7 @@ func TestWaitEndsAtADecisionOrAtTheDeadline(t *testing.T) {
 		worse   = outcome{result: &verdict.Result{Comparison: verdict.Comparison{Verdict: "worse"}}}
 		refusal = outcome{result: &verdict.Result{Comparison: verdict.Comparison{Verdict: "cannot decide"}}}
 		none    = outcome{err: fmt.Errorf("%w for v2", verdict.ErrNoChats)}
+		empty   = outcome{err: errNoEvents}
 		outage  = outcome{err: fmt.Errorf("%w at nats://nats", jetstream.ErrNotConnected)}
 		missing = outcome{err: stream.ErrNoStream}
 	)
@@ -66,6 +67,7 @@ func TestWaitEndsAtADecisionOrAtTheDeadline(t *testing.T) {
 	}{
 		"immediate verdict":      {4 * time.Hour, []outcome{good}, 1, 0},
 		"chats arrive":           {4 * time.Hour, []outcome{none, few, worse}, 3, 45 * time.Second},
+		"first events arrive":    {4 * time.Hour, []outcome{empty, few, good}, 3, 45 * time.Second},
 		"refusal":                {4 * time.Hour, []outcome{few, refusal}, 2, 15 * time.Second},
 		"always too few":         {4 * time.Hour, []outcome{few}, 12, 4 * time.Hour},
 		"always too few in 24h":  {24 * time.Hour, []outcome{few}, 15, 24 * time.Hour},

@@ -113,7 +113,10 @@ func noCasesError(question *why.Question) error {
 	return fmt.Errorf("found no %s to analyze; check that the bot sends the events for this KPI%s", question.Cases, later)
 }
 
-var errNoChatsMatch = errors.New("no chats match --bot and --channel")
+var (
+	errNoEvents     = errors.New("found no events to analyze; check that the bot sends events, and that they are not test events")
+	errNoChatsMatch = errors.New("no chats match --bot and --channel")
+)
 
 // checkFilterMatched returns an error if no event matched --bot, --channel and --segment. The error
 // lists the values that do occur.
@@ -122,6 +125,9 @@ func checkFilterMatched(r *chats.Reader, set *collectors.Set) error {
 		return checkSegmentMatched(r)
 	}
 	bots, _ := set.Bots()
+	if len(bots) == 0 {
+		return errNoEvents
+	}
 	channels, _ := set.Channels()
 	available := fmt.Sprintf("the bots %s and the channels %s", strings.Join(bots, ", "), strings.Join(channels, ", "))
 	return fmt.Errorf("%w; the events contain %s", errNoChatsMatch, strings.Map(metric.Printable, available))
