@@ -106,3 +106,10 @@ func TestToleranceMustBeAPercentage(t *testing.T) {
 		require.ErrorContains(t, p.Set(text), "such as 25%", text)
 	}
 }
+
+func TestVerdictNamesTheToleranceThatExcusesAChange(t *testing.T) {
+	cost := verdict.Change{Old: 0.00001, New: 0.00004, Difference: 0.00003, Tolerance: 0.0001, Assessment: verdict.WithinTolerance}
+	cost.Name, cost.Unit = "Cost per chat in EUR", collectors.UnitMoney
+	r := verdict.Result{Comparison: verdict.Comparison{Verdict: verdict.MayStay, Old: 100, New: 100, KPIs: []verdict.Change{cost}}}
+	require.Contains(t, verdictText(t, r, ""), "within tolerance\nCost per chat in EUR has a tolerance of 0.00010.\n")
+}

@@ -125,6 +125,12 @@ func printChanges(w io.Writer, c *verdict.Comparison) bool {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\n", printable(k.Name), report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
 			sign, formatDifference(k.Unit, math.Abs(k.Difference)), formatDifference(k.Unit, k.Margin), result)
 	}
+	for i := range c.KPIs {
+		// The tolerance for costs has a minimum, so even a large relative rise can be within it.
+		if k := &c.KPIs[i]; k.Assessment == verdict.WithinTolerance {
+			fmt.Fprintf(w, "%s has a tolerance of %s.\n", printable(k.Name), formatDifference(k.Unit, k.Tolerance))
+		}
+	}
 	if len(c.NotMeasured) > 0 {
 		fmt.Fprintf(w, "Not measured: %s.\n", strings.Join(c.NotMeasured, ", "))
 	}
