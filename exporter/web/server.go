@@ -61,6 +61,8 @@ type Options struct {
 	SettingFlags    []string        // flags that make other commands count events like this exporter
 	ReportFlags     []string        // further flags of that kind, which only the report command has
 	Receiver        *url.URL        // URL of the receiver in this process; may be nil
+	SendCommand     string          // shell command that sends a sample event to that receiver
+	TypePrefix      string          // prefix of event types; empty selects the default
 	Warnings        func() []string // returns warnings to show on the status page; may be nil
 	SpanSummary     func() string   // describes the receiver's span stream on the status page; may be nil
 

@@ -167,6 +167,7 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug, report: *f.report,
 	}
 	d.maxAge, d.webOptions.SettingFlags = *f.maxAge, f.settings.SuggestedFlags(cfg)
+	d.webOptions.TypePrefix = cfg.Events.TypePrefix
 	if f.maxBytesIsSet() {
 		d.limits = append(d.limits, maxBytesLimit(source.Stream, f.maxBytes()))
 	}
@@ -202,6 +203,7 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 			return nil, err
 		}
 		d.receiver, d.webOptions.Receiver = f.receiver, f.receiver.url()
+		d.webOptions.SendCommand = sampleEventCommand(d.webOptions.Receiver, cfg.Events.TypePrefix)
 		d.webOptions.Warnings, d.webOptions.SpanSummary = f.receiver.warnings, f.receiver.spanSummary
 	}
 	return d, nil

@@ -1,0 +1,27 @@
+package daemon
+
+import (
+	"encoding/json"
+	"net"
+	"net/url"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+)
+
+// sampleEventCommand returns a shell command that sends one event to the receiver from the same
+// host. It returns "" if receiver is nil.
+func sampleEventCommand(receiver *url.URL, typePrefix string) string {
+	if receiver == nil {
+		return ""
+	}
+	target := *receiver
+	if net.ParseIP(target.Hostname()).IsUnspecified() {
+		target.Host = net.JoinHostPort("localhost", target.Port())
+	}
+	eventType, _ := json.Marshal(typePrefix + "message.user") // Encoding a string cannot fail.
+	beforeID := `{"specversion":"1.0","id":"`
+	afterID := `","source":"/me","type":` + string(eventType) + `,"data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}`
+	// The time serves as the ID, so that a repeated command is not dropped as a duplicate.
+	body := cli.ShellQuote(beforeID) + "$(date +%s)" + cli.ShellQuote(afterID)
+	return "curl -s " + cli.ShellQuote(target.String()) + " -d " + body
+}
