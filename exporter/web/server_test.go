@@ -73,10 +73,10 @@ func TestEndpointsReturnExpectedStatusAndHeaders(t *testing.T) {
 
 func TestStatusPageListsMissingEvents(t *testing.T) {
 	_, _, text := run(t, newStream(messagesForSeries(260)...), nopStore{}).get("/") // a single user message
-	for _, lacks := range []string{"data.topic", "csat.offered</code> or <code>csat.submitted", "llm.called", "handover.requested</code> or <code>handover.accepted</code> or <code>message.operator"} {
+	for _, lacks := range []string{"data.topic", "bot.csat.offered</code> or <code>bot.csat.submitted", "bot.llm.called", "bot.handover.requested</code> or <code>bot.handover.accepted</code> or <code>bot.message.operator"} {
 		require.Contains(t, text, "To see these KPIs, send <code>"+lacks+"</code>.")
 	}
-	require.NotContains(t, text, "<code>message.user</code>")
+	require.NotContains(t, text, "<code>bot.message.user</code>")
 }
 
 // If a stream mismatch is detected during a request, the response must report the mismatch rather

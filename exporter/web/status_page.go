@@ -15,6 +15,7 @@ import (
 	"github.com/prometheus/common/version"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -49,6 +50,10 @@ type statusPageData struct {
 	ReportCommand string
 	CheckCommand  string
 
+	Receiver    *url.URL // nil if this process has no receiver
+	SendCommand string
+	TypePrefix  string
+
 	StalledUntil     string          // the time until which no chat can end; empty if the clock is running
 	Storage          *StorageProblem // nil if there is none
 	UnstoredRequests string          // number of requests that the HTTP receiver failed to store; empty if there were none
@@ -67,11 +72,11 @@ type statusPageData struct {
 // maxListedServices limits the number of services whose traces the status page describes.
 const maxListedServices = 50
 
-// moduleNeeds names a module that has no data, and the event kinds or fields that it needs.
+// moduleNeeds names a module that has no data, and the event types or fields that it needs.
 type moduleNeeds struct {
 	Title   string
-	Missing []string
-	AtClose bool // the module needs a field of chats, so it has no data until such a chat closes
+	Missing []string // event types without their prefix, or a field
+	IsField bool     // the module needs a field of chats, so it has no data until such a chat closes
 }
 
 // dashboardLink is a link to the Grafana dashboard of a module.
@@ -87,6 +92,8 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		defer kpis.release()
 		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubleCountHint,
 			Mistakes: g.engine.EventMistakes(), HasReport: o.Report != nil, Dashboards: dashboards}
+		data.Receiver, data.SendCommand = o.Receiver, o.SendCommand
+		data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)
 		data.RejectedRequests, data.UnstoredRequests = describeRejections(g.engine.Registry())
 		if o.Warnings != nil {
 			data.Warnings = o.Warnings()
@@ -149,6 +156,9 @@ func (d *statusPageData) summarizeModules(modules []*collectors.Module, families
 		case collectors.CountedEvents.Name, collectors.RejectedMessages.Name, collectors.DuplicateEvents.Name, collectors.LostMessages.Name:
 			d.Totals = append(d.Totals, r)
 		}
+	}
+	if len(d.Bots.Rows) == 0 { // The page explains how to send the first event instead of listing every module.
+		return nil
 	}
 	seen := seenKinds(families)
 	for _, m := range modules {

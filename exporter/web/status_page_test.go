@@ -151,7 +151,7 @@ func TestStatusPageShowsClockSkewAndReceiverRejections(t *testing.T) {
 	r.Registry().MustRegister(prometheus.NewCounterFunc(prometheus.CounterOpts{Name: self.ReceiverRejected.Name, ConstLabels: prometheus.Labels{"reason": "unauthorized"}}, func() float64 { return 5 }))
 	_, _, text := r.get("/")
 	for _, want := range []string{
-		"<td>invalid_value</td><td>data.chat</td><td>message.user</td><td>7 (rejected by the receiver)</td>", "<dt>Rejected messages</dt><dd>7</dd>",
+		"<td>invalid_value</td><td>data.chat</td><td>bot.message.user</td><td>7 (rejected by the receiver)</td>", "<dt>Rejected messages</dt><dd>7</dd>",
 		"bot shop have timestamps about 3 days in the past, so they are counted at the time they were received. Check the bot&#39;s clock",
 		"bot bank have timestamps about 2 hours in the future, so they are counted at the time they were received",
 		"the receiver has rejected 5 requests without a valid token or password (401).",
