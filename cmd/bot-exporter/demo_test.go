@@ -44,6 +44,7 @@ func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
 		"Clicks", "Agents and workflows", "Custom events"} {
 		require.Contains(t, page, ">"+title+"</h2>")
 	}
+	require.Regexp(t, `(?s)Worst segment.{1,200}business`, page)
 	require.EqualValues(t, 12345, d.value("bot_exporter_series_limit"))
 	require.EqualValues(t, 1, d.value("bot_exporter_time_zone_info", `"Asia/Tokyo"`))
 	out := d.Out.String()
@@ -59,12 +60,13 @@ func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
 }
 
 // The printed commands must work in another directory, without the program in the PATH, and with
-// the demo's own port, time zone and configuration file. Nothing may cause a warning.
+// the demo's own port, time zone and configuration file. Nothing may cause a warning. The zone has no
+// daylight saving time, so that the simulated chats are the same on every day that the test runs.
 func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 	testutil.Slow(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	p := startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0",
-		"--receive.listen-address=127.0.0.1:0", "--seed=7", "--time.zone=America/Los_Angeles",
+		"--receive.listen-address=127.0.0.1:0", "--seed=7", "--time.zone=America/Phoenix",
 		"--config.file="+writeTempFile(t, "my settings.yml", "events: {type_prefix: com.acme.}"))
 	d := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\n`))}
 	require.True(t, strings.HasPrefix(p.Out.String(), "Open the report"), "the report's address must come first")
@@ -76,7 +78,7 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 		require.Empty(t, pasted.Err.String())
 		return pasted.Out.String()
 	}
-	require.Regexp(t, `(?s)Likely cause: [^\n]*order.*The bot shop had a release at \S+ 10:00 P[SD]T`, paste("why", 0))
+	require.Regexp(t, `(?s)Likely cause: [^\n]*order.*The bot shop had a release at \S+ 20:00 MST`, paste("why", 0))
 	require.Regexp(t, `Containment rate .* worse\n`, paste("verdict", 3))
 
 	d.Ready()

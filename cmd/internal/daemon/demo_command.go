@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"net"
 	"os"
-	"strconv"
 	"syscall"
 	"time"
 
@@ -25,8 +24,9 @@ import (
 func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("demo", "Run the exporter with simulated traffic.\n\n"+
 		"The demo runs a NATS server, the exporter and two simulated bots (for a shop and a bank) in one process. It starts with "+
-		"more than two weeks of simulated history, and then continues with live traffic. Last week had a bad release and an outage of an "+
-		"LLM provider. The demo prints the address of the report and the commands that investigate the release. "+
+		"three months of simulated history, and then continues with live traffic. Last week had a bad release and an outage of an "+
+		"LLM provider, and one segment of the shop's users often needs a human agent. The demo prints the address of the report and "+
+		"the commands that investigate the release. "+
 		"All data is deleted when the demo stops.")
 	settings, logs := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "warn")
 	seed := cmd.Flag("seed", "Random seed for the simulated traffic.").Default("1").Uint64()
@@ -34,7 +34,7 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 		"vary with the time of day.").Default("10").Float64()
 	chats := cmd.Flag("chats-per-hour", fmt.Sprintf("Average number of chats that start per hour. The simulated history has at most %d "+
 		"chats per hour, so a higher value only increases the live traffic.", demoChatsPerHour)).
-		Default(strconv.Itoa(demoChatsPerHour)).Float64()
+		Default("40").Float64()
 	address := cmd.Flag("web.listen-address", "Address (host:port) on which to serve the report, /metrics and the status page. If the "+
 		"port is in use, the demo picks a free port.").Default("127.0.0.1:9850").String()
 	broker := cmd.Flag("nats.embedded.address", "Address (host:port) of the embedded NATS server. If the port is in use, the demo "+

@@ -18,12 +18,12 @@ On Thursday, the bot shop had a bad release. To investigate the release, run in 
   %[2]s why 'Containment rate' %[3]s
   %[2]s verdict %[3]s
 
+The report's Segments table shows that the shop's "` + demoProblemSegment + `" users often need a human agent.
 The demo now continues with live traffic.
 
   Status page    http://%[1]s/
   View metrics   curl -s http://%[1]s/metrics | grep ^bot_
-  Send an event  curl -s http://%[4]s/ -d '{"specversion":"1.0","id":"'$(date +%%s)'","source":"/me",` +
-	`"type":"%[6]smessage.user","data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}'
+  Send an event  %[4]s
   NATS server    %[5]s
 
 Press Ctrl-C to stop.
@@ -33,6 +33,5 @@ Press Ctrl-C to stop.
 func (d *daemon) printDemoGuide(w io.Writer, story demoStory, natsURL string, settings *cli.SettingFlags) {
 	connection := cli.ConnectionFlags(jetstream.Config{URLs: []string{natsURL}}, d.source)
 	flags := strings.Join(slices.Concat(story.releaseFlags(), settings.SuggestedFlags(d.cfg), connection), " ")
-	fmt.Fprintf(w, demoGuide, d.listener.Addr(), cli.SuggestedProgram(), flags, d.receiver.listeners[0].Addr(), natsURL,
-		d.cfg.Events.TypePrefix)
+	fmt.Fprintf(w, demoGuide, d.listener.Addr(), cli.SuggestedProgram(), flags, d.webOptions.SendCommand, natsURL)
 }

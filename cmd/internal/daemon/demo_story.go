@@ -1,27 +1,36 @@
 package daemon
 
 import (
+	"math"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 )
 
 const (
-	// demoChatsPerHour is the default and the highest rate of chats in the demo's history. It keeps
-	// the history small enough to count in a few seconds, and large enough for significant results.
-	demoChatsPerHour = 40
+	// demoChatsPerHour is the highest rate of chats in the demo's history. It keeps the history small
+	// enough to count in a few seconds, and large enough for significant results.
+	demoChatsPerHour = 20
+	// demoWeeklyGrowth is the factor by which the traffic grows each week until it reaches that rate.
+	// Three months at the full rate would take too long to count.
+	demoWeeklyGrowth = 1.25
 	// demoUsers is the number of users at the start. With the simulator's smaller default, the users
 	// that it adds would make each week look much bigger than the week before.
 	demoUsers = 30_000
-	// demoRetention is the demo stream's maximum age. It exceeds the longest history, which is 22 days.
-	demoRetention = 28 * 24 * time.Hour
+	// demoRetention is the demo stream's maximum age. It exceeds the longest history, which is 99 days.
+	demoRetention = 110 * 24 * time.Hour
+	// demoProblemSegment is the shop bot's segment whose users often need a human agent, and
+	// demoProblemHandoverShare is the share of their chats in which they do.
+	demoProblemSegment       = "business"
+	demoProblemHandoverShare = 0.6
 )
 
-// demoStory is the schedule of the demo's history. The history covers the default report, which
-// compares last week with the week before. Two things went wrong last week: the LLM provider of the
+// demoStory is the schedule of the demo's history. The history covers last month and the month
+// before, with which the report compares it. Two things went wrong last week: the LLM provider of the
 // bank bot failed for an afternoon, and a release of the shop bot broke a tool for several days.
 type demoStory struct {
 	start, now             time.Time // the range of the history
+	growthEnd              time.Time // the traffic is steady from the week before last, so that the default report shows no growth
 	release                simulate.BadRelease
 	outageStart, outageEnd time.Time
 }
@@ -33,12 +42,15 @@ func newDemoStory(now time.Time) demoStory {
 		sinceMonday := (int(now.Weekday()) + 6) % 7
 		return time.Date(now.Year(), now.Month(), now.Day()-sinceMonday-7+day, hour, 0, 0, 0, now.Location())
 	}
-	// The release is late enough in the week that verdict finds an equally long baseline before it
-	// even without --to, on any day of the current week.
+	// The release is in the shop's busiest hour, so that why has enough chats to date the problem
+	// precisely and to connect it with the release.
 	const tuesday, thursday, sunday = 1, 3, 6
+	// The month before last begins at most 12 weeks before last week, and an extra day puts the stream's
+	// first event before it. Because the distance is fixed, a seed gives the same story every week.
+	const firstDay = -12*7 - 1
 	return demoStory{
-		start: lastWeek(-8, 0), now: now, // An extra day ensures that the stream's first event is before the report's two weeks.
-		release:     simulate.BadRelease{Bot: "shop", Tool: "orders", At: lastWeek(thursday, 10), Rollback: lastWeek(sunday, 23)},
+		start: lastWeek(firstDay, 0), now: now, growthEnd: lastWeek(-7, 0),
+		release:     simulate.BadRelease{Bot: "shop", Tool: "orders", At: lastWeek(thursday, 20), Rollback: lastWeek(sunday, 23)},
 		outageStart: lastWeek(tuesday, 12), outageEnd: lastWeek(tuesday, 17),
 	}
 }
@@ -53,12 +65,18 @@ func (s demoStory) releaseFlags() []string {
 func (s demoStory) simulator(seed uint64, chatsPerHour float64) *simulate.Simulator {
 	return simulate.New(simulate.Config{
 		Seed: seed, Start: s.start, Location: s.now.Location(), ChatsPerHour: min(chatsPerHour, demoChatsPerHour),
-		Users: demoUsers, Punctual: true, BadReleases: []simulate.BadRelease{s.release}, Adjust: s.adjust,
+		Users: demoUsers, Punctual: true, BadReleases: []simulate.BadRelease{s.release}, Adjust: s.adjust, PeakLoad: 1,
+		SegmentHandoverShares: map[string]float64{demoProblemSegment: demoProblemHandoverShare},
 	})
 }
 
-// adjust replaces the simulator's frequent short provider outages with the story's long outage.
+// adjust lowers the traffic of the early weeks, and replaces the simulator's frequent short provider
+// outages with the story's long outage.
 func (s demoStory) adjust(at time.Time, bot, _ string, b *simulate.Behavior) {
+	if at.Before(s.growthEnd) {
+		weeksLeft := s.growthEnd.Sub(at).Hours() / (7 * 24)
+		b.Load = math.Pow(demoWeeklyGrowth, -weeksLeft)
+	}
 	b.ModelErrorShare = 0.005
 	if bot == "bank" && !at.Before(s.outageStart) && at.Before(s.outageEnd) {
 		b.ModelErrorShare, b.Latency = 0.95, 4

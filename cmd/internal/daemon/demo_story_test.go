@@ -18,7 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-func TestDemoStoryCoversTheDefaultReportOnEveryDay(t *testing.T) {
+func TestDemoStoryCoversLastWeekAndLastMonthOnEveryDay(t *testing.T) {
 	// Daylight saving time changes at midnight in Santiago, and by half an hour on Lord Howe Island.
 	for _, name := range []string{"UTC", "Europe/Berlin", "Pacific/Kiritimati", "America/Santiago", "Australia/Lord_Howe"} {
 		zone, err := time.LoadLocation(name)
@@ -30,9 +30,10 @@ func TestDemoStoryCoversTheDefaultReportOnEveryDay(t *testing.T) {
 				_, week := at.ISOWeek()
 				require.Equal(t, lastWeek, week, "%v must be in the week before %v", at, now)
 			}
-			_, weekOfStart := s.start.ISOWeek()
-			_, threeWeeksAgo := s.release.At.AddDate(0, 0, -14).ISOWeek()
-			require.Equal(t, threeWeeksAgo, weekOfStart, "on %v, the history must start before the report's two weeks", now)
+			weekBeforeLast := s.release.At.AddDate(0, 0, -10) // on Monday at 20:00
+			require.WithinDuration(t, weekBeforeLast, s.growthEnd, 21*time.Hour, "on %v, the report's two weeks must have no growth", now)
+			monthBeforeLast := time.Date(now.Year(), now.Month()-2, 1, 0, 0, 0, 0, zone)
+			require.Greater(t, monthBeforeLast.Sub(s.start), 22*time.Hour, "on %v, the history must start before the two months", now)
 			require.Less(t, now.Sub(s.start), demoRetention-5*24*time.Hour, "the stream must keep the history for days")
 		}
 	}
@@ -42,7 +43,7 @@ func TestDemoHistoryIsBoundedAtAnyRate(t *testing.T) {
 	story, events := newDemoStory(time.Date(2026, 3, 15, 23, 59, 0, 0, time.UTC)), 0 // The history is longest on Sunday night.
 	for range story.simulator(1, 1e9).Until(story.now) {
 		events++
-		require.Less(t, events, 400_000)
+		require.Less(t, events, 380_000)
 	}
 	require.Greater(t, events, 100_000)
 }
@@ -51,11 +52,14 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 	testutil.Slow(t)
 	for seed, c := range []struct{ zone, now string }{
 		{"UTC", "2025-03-17 00:00:01"},              // Monday, when last week has only just ended
+		{"UTC", "2025-07-01 09:00:00"},              // Tuesday
 		{"Europe/Berlin", "2025-04-02 14:00:00"},    // Wednesday, after the change to summer time
+		{"Asia/Tokyo", "2025-07-31 18:00:00"},       // Thursday
 		{"Asia/Kathmandu", "2025-01-10 04:00:00"},   // Friday, after a week that spans two years
+		{"America/Santiago", "2025-03-01 12:00:00"}, // Saturday
 		{"America/New_York", "2025-11-09 23:59:59"}, // Sunday
 	} {
-		t.Run(c.zone, func(t *testing.T) {
+		t.Run(c.now, func(t *testing.T) {
 			zone, err := time.LoadLocation(c.zone)
 			require.NoError(t, err)
 			now, err := time.ParseInLocation(time.DateTime, c.now, zone)
@@ -81,14 +85,16 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			}
 			day := func(n int) string { return story.release.At.AddDate(0, 0, n).Format(time.DateOnly) }
 
-			_, worse, _ := strings.Cut(run(analysis.ReportCommand, 0, "--from="+day(-3), "--to="+day(3)), "SIGNIFICANTLY WORSE")
+			lastWeek := run(analysis.ReportCommand, 0, "--from="+day(-3), "--to="+day(3))
+			require.Regexp(t, `lower than in the other segments for\s+`+demoProblemSegment+`\s+\([^)]*\)\.`, lastWeek)
+			_, worse, _ := strings.Cut(lastWeek, "SIGNIFICANTLY WORSE")
 			worse, _, _ = strings.Cut(worse, "\n\n")
 			for _, kpi := range []string{"shop: Containment rate", "shop: Tool error rate", "bank: LLM error rate"} {
 				require.Contains(t, worse, kpi)
 			}
 			why := run(analysis.WhyCommand, 0, append(story.releaseFlags(), "Containment rate")...)
 			require.Regexp(t, `Likely cause: [^\n]*(?i:order)`, why)
-			require.Contains(t, why, fmt.Sprintf("The bot shop had a release at %s 10:00", day(0)))
+			require.Contains(t, why, fmt.Sprintf("The bot shop had a release at %s 20:00", day(0)))
 			verdict := run(analysis.VerdictCommand, 3, story.releaseFlags()...)
 			require.Contains(t, verdict, "since "+story.release.At.UTC().Format(time.RFC3339))
 			require.Regexp(t, `Containment rate .* worse\n`, verdict)
