@@ -66,7 +66,7 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 	testutil.Slow(t)
 	t.Setenv("TMPDIR", t.TempDir())
 	p := startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0",
-		"--receive.listen-address=127.0.0.1:0", "--seed=7", "--time.zone=America/Phoenix",
+		"--receive.listen-address=127.0.0.1:0", "--time.zone=America/Phoenix",
 		"--config.file="+writeTempFile(t, "my settings.yml", "events: {type_prefix: com.acme.}"))
 	d := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\n`))}
 	require.True(t, strings.HasPrefix(p.Out.String(), "Open the report"), "the report's address must come first")
@@ -78,7 +78,7 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 		require.Empty(t, pasted.Err.String())
 		return pasted.Out.String()
 	}
-	require.Regexp(t, `(?s)Likely cause: [^\n]*order.*The bot shop had a release at \S+ 20:00 MST`, paste("why", 0))
+	require.Regexp(t, `(?s)Likely cause: tool "orders".*The bot shop had a release at \S+ 20:00 MST`, paste("why", 0))
 	require.Regexp(t, `Containment rate .* worse\n`, paste("verdict", 3))
 
 	d.Ready()
