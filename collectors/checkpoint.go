@@ -39,7 +39,8 @@ var optionalMetrics = slices.Collect(maps.Values(optionalSections))
 // IsOptionalSection reports whether the named section may be missing from a checkpoint, and may
 // therefore differ between replicas.
 func IsOptionalSection(section string) bool {
-	return optionalSections[section] != nil || section == slotsSection
+	return optionalSections[section] != nil || section == slotsSection || section == session.VisitsSection ||
+		section == session.HandledSection
 }
 
 // optionalState returns the metric that is saved in the named optional section.

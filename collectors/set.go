@@ -172,6 +172,9 @@ func (s *Set) OnReject(f func(stored int64, e *event.Event, reject *event.Reject
 // message.
 func (s *Set) Clock() int64 { return s.sessions.Clock() }
 
+// PairLabels returns the values of the labels bot and channel for a pair.
+func (s *Set) PairLabels(p metric.Pair) (bot, channel string) { return s.pairs.Labels(p) }
+
 // Families returns all metric families, ordered by module. The list does not change during the
 // lifetime of the Set.
 func (s *Set) Families() []metric.Family { return s.families }

@@ -44,6 +44,7 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 		t.update(f, i, c, key)
 		if !known && c.isKnown() {
 			f.Recontacts, f.person = t.assignPerson(i, c, f.At), c.user.Hi
+			t.followHandled(f, c.user)
 		}
 	}
 	switch f.Kind {
@@ -55,9 +56,9 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 		}
 		t.rememberMessage(f.Event, message)
 	case event.FeedbackGiven:
-		t.rate(f, message, c)
+		t.rate(f, message, c, key)
 	case event.CSATSubmitted:
-		t.applyCSAT(f, key)
+		t.applyCSAT(f, c, key)
 		f.ChatSegment = t.ratedSegment(f, c, key)
 	case event.ChatEnded:
 		t.end(f, i, c, key)
@@ -127,7 +128,9 @@ func (t *State) close(f *Fact, i uint32, reason Reason, reported Outcome) {
 
 // remove deletes chat i and adds its summary to f.Closed. The chat must no longer have a timer.
 func (t *State) remove(f *Fact, i uint32, reason Reason, reported Outcome) {
-	cameBack := t.judge(i, t.chats.At(i).outcome(reported))
+	outcome, contact := t.chats.At(i).outcome(reported), t.contactOf(i)
+	cameBack := t.judge(i, contact, outcome)
+	t.closeHandled(f, i, outcome, contact, cameBack)
 	segment := t.closeSegment(i)
 	closed := t.chats.end(i, reason, reported)
 	closed.CameBack, closed.Segment = cameBack, segment
@@ -160,6 +163,7 @@ func (t *State) recordUserActivity(f *Fact, c *chat, w identity) {
 	f.Device, f.Browser = labelText(t.devices, g.device), labelText(t.browsers, g.browser)
 	s := t.users.see(id, g, min(f.At, t.clock), asks)
 	f.NewUser, f.IsReturnVisit = s.fresh, s.returns
+	t.reportVisits(f, id, &s, asks)
 	if s.newHour { // the person record only stores the hour, so it needs an update only when the hour changes
 		t.users.touch(w.key, s.last)
 	}

@@ -34,6 +34,8 @@ func (t *State) Sections() []codec.Section {
 		section("session.chats", t.chats.Freeze(putChat)),
 		section(ContactsSection, t.contacts.Freeze(putContact)),
 		section(SegmentsSection, t.segments.freeze()),
+		section(VisitsSection, t.users.pastMidnight.Freeze(putPastMidnight)),
+		section(HandledSection, t.handled.freeze()),
 		section("session.messages", t.ratings.messages.Freeze(putRatedMessage)),
 		section("session.votes", t.ratings.csat.Freeze(func(w *codec.Writer, v *csatRating) { w.Uint(uint64(v.score)) })),
 		section("session.dedup", t.dedup.known.Freeze()),
@@ -73,8 +75,17 @@ func (t *State) Restore(read func(section string, version uint64, get func(*code
 			return err
 		}
 	}
-	if err := read(SegmentsSection, StateVersion, t.segments.load); err != nil && !errors.Is(err, codec.ErrMissingSection) {
-		return err
+	for _, s := range []struct {
+		name string
+		get  func(*codec.Reader)
+	}{
+		{SegmentsSection, t.segments.load},
+		{VisitsSection, func(r *codec.Reader) { t.users.pastMidnight.Restore(r, getPastMidnight) }},
+		{HandledSection, t.loadHandled},
+	} {
+		if err := read(s.name, StateVersion, s.get); err != nil && !errors.Is(err, codec.ErrMissingSection) {
+			return err
+		}
 	}
 	err := read(ContactsSection, StateVersion, func(r *codec.Reader) { t.contacts.Restore(r, getContact) })
 	if errors.Is(err, codec.ErrMissingSection) {

@@ -24,6 +24,9 @@ type Fact struct {
 	Closed []Chat // chats that were just closed, in the order in which they closed
 	Days   []Day  // if a day just ended, how many users sent each number of messages on it
 
+	Visits     []Visit     // changes in the numbers of unique users
+	BadRatings []BadRating // changes in the numbers of badly rated chats
+
 	Initiator       Initiator       // the chat's initiator, if this event starts a chat
 	ProactiveResult ProactiveResult // Replied if this event starts a chat by replying to a proactive message
 

@@ -94,6 +94,7 @@ func (r *Eraser) Erase(bot, channel, user string) (e Erased) {
 	if t.users.persons.Delete(key) {
 		e.Persons++
 	}
+	t.handled.byPerson.Delete(key.Hi)
 	for _, i := range r.renamed[key] {
 		c, _ := t.contacts.Put(t.contactKey(i))
 		c.person = table.Key{}
@@ -113,6 +114,7 @@ func (r *Eraser) Erase(bot, channel, user string) (e Erased) {
 
 // erase removes a user from the table and from all windows.
 func (u *users) erase(id table.Key) bool {
+	u.pastMidnight.Delete(id)
 	v, ok := u.known.Get(id)
 	if !ok {
 		return false
@@ -130,6 +132,7 @@ func (t *State) Rekey(key [16]byte) {
 	t.hash.key = key
 	t.users.known.Reset()
 	t.users.persons.Reset()
+	t.users.pastMidnight.Reset()
 	t.users.sweep, t.users.next = 0, 0
 	for i := range t.users.groups {
 		t.users.groups[i].active = newHourly(t.users.windows)
@@ -141,6 +144,7 @@ func (t *State) Rekey(key [16]byte) {
 	t.dedup = dedup{window: t.dedup.window, max: t.dedup.max}
 	t.ratings.messages.Reset()
 	t.ratings.csat.Reset()
+	t.handled = newHandledChats(t.cfg)
 	t.ended.Reset()
 	t.contacts.Reset()
 	t.segments.closed.Reset()

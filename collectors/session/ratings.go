@@ -89,7 +89,7 @@ func (t *State) rememberMessage(e *event.Event, message uint64) {
 // rate records a first or changed rating of a message, and updates the chat's counts of positive
 // and negative ratings. c is nil if the chat is not open. Withdrawing a rating that was never given
 // has no effect.
-func (t *State) rate(f *Fact, message uint64, c *chat) {
+func (t *State) rate(f *Fact, message uint64, c *chat, key uint64) {
 	if f.Rating == event.Withdrawn {
 		if m, at, ok := t.ratings.messages.Get(message); !ok || at <= t.clock-t.ratings.window || m.agent.rating() == event.Unrated {
 			return
@@ -117,6 +117,8 @@ func (t *State) rate(f *Fact, message uint64, c *chat) {
 			c.count(before, -1)
 		}
 		c.count(f.Rating, 1)
+	} else {
+		t.rateHandled(f, key, func(closed *handledChat) { closed.replaceThumb(*m, f.Rating) })
 	}
 	*m = ratedMessage{session, packRating(m.agent.agent(), m.agent.kind(), f.Rating)}
 }
@@ -131,10 +133,10 @@ func (c *chat) count(r event.Rating, by int32) {
 }
 
 // applyCSAT records a first or changed CSAT rating. If the chat ID was used for several chats, the
-// rating belongs to the chat that started most recently.
-func (t *State) applyCSAT(f *Fact, chat uint64) {
+// rating belongs to the chat that started most recently. c is nil if the chat is not open.
+func (t *State) applyCSAT(f *Fact, c *chat, key uint64) {
 	r := &t.ratings
-	v := r.csat.Touch(chat, t.clock, t.clock-r.window)
+	v := r.csat.Touch(key, t.clock, t.clock-r.window)
 	f.CSAT, f.FirstCSAT = f.Event.CSATRating(), v.score == 0
 	if !f.FirstCSAT && v.score != f.CSAT {
 		f.PreviousCSAT = v.score
@@ -142,5 +144,8 @@ func (t *State) applyCSAT(f *Fact, chat uint64) {
 	v.score = f.CSAT
 	for r.csat.Len() > r.max {
 		r.csat.DropOldest()
+	}
+	if c == nil || !c.has(flagStarted) {
+		t.rateHandled(f, key, func(closed *handledChat) { closed.badCSAT = isBadCSAT(f.CSAT) })
 	}
 }

@@ -17,6 +17,7 @@ func (t *State) MigrateFrom(old *State) {
 	t.clock, t.doubted = old.clock, old.doubted
 	t.dedup.known = old.dedup.known
 	t.ratings.messages, t.ratings.csat = old.ratings.messages, old.ratings.csat
+	t.handled.chats, t.handled.byPerson = old.handled.chats, old.handled.byPerson
 	t.names, t.agents = old.names, old.agents
 	t.devices, t.browsers = old.devices.WithMax(t.cfg.MaxDevices), old.browsers.WithMax(t.cfg.MaxBrowsers)
 	t.users.adopt(&old.users, t.pairs.Len())
@@ -29,7 +30,7 @@ func (t *State) MigrateFrom(old *State) {
 // windows from the individual users, because a longer window may need hours that the old windows
 // had dropped.
 func (u *users) adopt(old *users, pairs int) {
-	u.persons, u.known = old.persons, old.known
+	u.persons, u.known, u.pastMidnight = old.persons, old.known, old.pastMidnight
 	u.hour, u.sweep, u.next = old.hour, old.sweep, old.next
 	for i := range old.groups {
 		u.groupOf(old.groups[i].groupKey)

@@ -86,8 +86,8 @@ func (t *State) assignPerson(i uint32, c *chat, at int64) Outcome {
 // judge is called when chat i closes. If the person's next chat has already started, judge reports
 // whether that chat is a repeat contact. Otherwise it stores the last activity and the outcome with
 // the person, until the next chat starts.
-func (t *State) judge(i uint32, outcome Outcome) (cameBack bool) {
-	contact, end := t.contactOf(i), minuteOf(t.chats.At(i).last)
+func (t *State) judge(i uint32, contact contact, outcome Outcome) (cameBack bool) {
+	end := minuteOf(t.chats.At(i).last)
 	t.contacts.Delete(t.contactKey(i))
 	if contact.nextStart != 0 {
 		return t.users.isRepeatContact(end, contact.nextStart)

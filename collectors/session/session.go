@@ -30,6 +30,7 @@ type State struct {
 	chats    chats
 	contacts table.Map[contact] // see contactKey for the keys
 	ratings  ratings
+	handled  handledChats
 	segments segments
 	ended    table.LRU[int64] // time of each recent chat.ended event, so that late events do not reopen the chat
 
@@ -38,6 +39,7 @@ type State struct {
 	names      *metric.Limit // interned device and browser names
 	agents     *metric.Limit // interned names of the agents that sent the messages in the ratings table
 	userAgents userAgents
+	offset     zoneOffset
 
 	none event.Event
 	fact Fact
@@ -54,6 +56,7 @@ func New(cfg Config, pairs *metric.Pairs) *State {
 		days:       newDays(cfg.Location),
 		chats:      newChats(cfg),
 		ratings:    ratings{window: cfg.FeedbackWindow.Nanoseconds(), max: cfg.MaxMessages},
+		handled:    newHandledChats(cfg),
 		devices:    metric.NewLimit(cfg.MaxDevices),
 		browsers:   metric.NewLimit(cfg.MaxBrowsers),
 		names:      metric.NewLimit(maxNames),
@@ -95,6 +98,7 @@ func (t *State) Advance(stored int64) *Fact {
 	}
 	t.clock = max(t.clock, stored)
 	t.ratings.advance(t.clock)
+	t.handled.expire(t.clock)
 	t.segments.expire(t.clock - t.ratings.window)
 	for n := 0; n < maxExpiredPerCall && t.ended.Len() > 0 && t.clock-t.ended.Oldest() > reorderWindow; n++ {
 		t.ended.DropOldest()
@@ -130,7 +134,7 @@ func (t *State) Duplicate(e *event.Event) bool {
 }
 
 func (t *State) reset(e *event.Event) *Fact {
-	closed, ended := t.fact.Closed[:0], t.fact.Days[:0]
-	t.fact = Fact{Event: e, Clock: t.clock, Closed: closed, Days: ended}
-	return &t.fact
+	f := &t.fact
+	*f = Fact{Event: e, Clock: t.clock, Closed: f.Closed[:0], Days: f.Days[:0], Visits: f.Visits[:0], BadRatings: f.BadRatings[:0]}
+	return f
 }

@@ -58,7 +58,7 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	}
 	w.device, w.browser = either(w.device, p.device), either(w.browser, p.browser)
 	if newD, newB := device != 0 && p.device == 0, browser != 0 && p.browser == 0; newD || newB {
-		t.rename(f.Pair, w, newD, newB)
+		t.rename(f, w, newD, newB)
 	}
 	now := p
 	now.device, now.browser = either(device, p.device), either(browser, p.browser)
@@ -92,8 +92,8 @@ func inherit[T comparable](kept *T, given T) T {
 // time. It moves the person's existing user record from the label value "unknown" to the reported
 // value. If there is no such record, it does nothing, and the reported value does not use up the
 // label's limit.
-func (t *State) rename(p metric.Pair, w identity, device, browser bool) {
-	old := w
+func (t *State) rename(f *Fact, w identity, device, browser bool) {
+	p, old := f.Pair, w
 	if device {
 		old.device = 0
 	}
@@ -112,6 +112,8 @@ func (t *State) rename(p metric.Pair, w identity, device, browser bool) {
 	g := t.admitGroup(groupKey{p, t.label(t.devices, w.device), t.label(t.browsers, w.browser)})
 	if to := t.hash.identity(w.key, g.device, g.browser); t.users.rename(from, to, g) {
 		t.days.rename(from, to, p)
+		renamed, _ := t.users.known.Get(to)
+		t.reportRenamedUser(f, renamed.last, client{d, b}, client{g.device, g.browser})
 	}
 }
 

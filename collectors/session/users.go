@@ -80,6 +80,8 @@ type users struct {
 	cohorts []cohort // indexed by (bot, channel) pair
 	sweep   uint32   // number of table shards still to be scanned for expired users and persons
 	next    uint32   // next shard to scan
+
+	pastMidnight table.Map[pastMidnight] // has the same keys as known, but only for a few users
 }
 
 func newUsers(cfg Config) users {
@@ -124,6 +126,7 @@ func (u *users) advance(clock int64) {
 	if u.sweep > 0 {
 		u.known.DeleteIf(int(u.next), u.expired)
 		u.persons.DeleteIf(int(u.next), u.personExpired)
+		u.pastMidnight.DeleteIf(int(u.next), u.pastMidnightExpired)
 		u.next = (u.next + 1) % uint32(u.known.Shards())
 		u.sweep--
 	}
@@ -139,6 +142,8 @@ type sighting struct {
 	returns bool   // the activity starts a return visit
 	newHour bool   // the hour in which the user was last seen has changed
 	last    uint32 // hour in which the user was last seen
+	minute  uint32 // minute of the activity
+	before  user   // the user's record before the activity
 }
 
 // see records that a user was active at the given time, which must not be after stream time. The
@@ -151,7 +156,7 @@ func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s sighting) 
 	if !fresh && u.expired(v) {
 		*v, fresh = user{}, true
 	}
-	s = sighting{fresh: fresh, newHour: fresh}
+	s = sighting{fresh: fresh, newHour: fresh, minute: minute, before: *v}
 	if fresh {
 		v.last, v.first = minute, packedHour(hour)
 		v.setGroup(u.groupOf(g))
@@ -209,6 +214,11 @@ func (u *users) rename(from, to table.Key, g groupKey) bool {
 	u.groups[v.group()].active.add(v.hour(), u)
 	*w = v
 	u.known.Delete(from)
+	if late, ok := u.pastMidnight.Get(from); ok {
+		u.pastMidnight.Delete(from)
+		moved, _ := u.pastMidnight.Put(to)
+		*moved = late
+	}
 	return true
 }
 
