@@ -16,13 +16,13 @@ const (
 	historyLevels = 64 - 10
 )
 
-// history remembers a sample of the applied messages, so that the engine can compare them with the
+// appliedHistory remembers a sample of the applied messages, so that the engine can compare them with the
 // stream. It keeps the first message, the last 1,024 messages, and the last message that had a
 // payload.
 //
 // It also keeps older messages at exponentially growing distances. For each power of two d up to
 // the number of applied messages, it has a message that is between d and 2d messages old.
-type history struct {
+type appliedHistory struct {
 	count     uint64
 	first     stream.Applied
 	lastEvent stream.Applied                   // the last message that was not a tick (an empty message that only advances stream time)
@@ -35,7 +35,7 @@ type history struct {
 var noPayload = xxhash.Sum64(nil)
 
 // add records a as the newest applied message.
-func (h *history) add(a stream.Applied) {
+func (h *appliedHistory) add(a stream.Applied) {
 	if h.count == 0 {
 		h.first = a
 	}
@@ -50,7 +50,7 @@ func (h *history) add(a stream.Applied) {
 }
 
 // list returns the messages remembered, oldest first.
-func (h *history) list() []stream.Applied {
+func (h *appliedHistory) list() []stream.Applied {
 	all := []stream.Applied{h.first, h.lastEvent}
 	for _, pair := range &h.older {
 		all = append(all, pair[:]...)
@@ -62,15 +62,15 @@ func (h *history) list() []stream.Applied {
 }
 
 // restore replaces the history with the messages in list.
-func (h *history) restore(list []stream.Applied) {
-	*h = history{}
+func (h *appliedHistory) restore(list []stream.Applied) {
+	*h = appliedHistory{}
 	for _, a := range list {
 		h.add(a)
 	}
 }
 
 // truncate discards all messages after last, which becomes the newest message.
-func (h *history) truncate(last stream.Applied) {
+func (h *appliedHistory) truncate(last stream.Applied) {
 	list := slices.DeleteFunc(h.list(), func(a stream.Applied) bool { return a.Count >= last.Count })
 	h.restore(append(list, last))
 }

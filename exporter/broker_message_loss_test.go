@@ -350,14 +350,14 @@ func TestScrapedMessagesLostByBrokerMustBeReplaced(t *testing.T) {
 // The history must remember the last real event even if thousands of ticks (empty messages) follow
 // it, and also after a restart.
 func TestHistoryKeepsLastEventAfterManyTicks(t *testing.T) {
-	var seen history
+	var seen appliedHistory
 	for i := range uint64(5000) {
 		seen.add(stream.NewApplied(&stream.Message{Seq: i + 1, Time: int64(i + 1), Data: []byte("event")}, i+1))
 	}
 	for i := range uint64(5000) {
 		seen.add(stream.NewApplied(&stream.Message{Seq: 5000 + i + 1, Time: int64(1e6 + i)}, 5000+i+1))
 	}
-	var restored history
+	var restored appliedHistory
 	restored.restore(seen.list())
 	require.EqualValues(t, 5000, seen.lastEvent.Time)
 	require.Equal(t, seen.lastEvent, restored.lastEvent)
@@ -366,7 +366,7 @@ func TestHistoryKeepsLastEventAfterManyTicks(t *testing.T) {
 // The history keeps only a small sample of the applied messages, which gets sparser with age. For
 // each power of two d, the sample must include a message that is between d and 2d messages old.
 func TestHistoryIsExponentiallySpaced(t *testing.T) {
-	var h history
+	var h appliedHistory
 	const n = 1 << 21
 	for i := range uint64(n) {
 		h.add(stream.Applied{Seq: 2*i + 1, Count: i + 1, Time: int64(i), Hash: i})
@@ -387,7 +387,7 @@ func TestHistoryIsExponentiallySpaced(t *testing.T) {
 	for d := uint64(1024); d < n; d *= 2 {
 		require.True(t, slices.ContainsFunc(list, func(k stream.Applied) bool { return n-k.Count >= d && n-k.Count < 2*d }), d)
 	}
-	var again history
+	var again appliedHistory
 	again.restore(list)
 	require.Equal(t, list, again.list())
 	again.truncate(list[100])

@@ -174,7 +174,7 @@ func (e *Engine) streamOpened(info stream.Info) {
 	s.Last, s.Pending = info.Last, info.Pending
 	if info.First > e.position.Seq+1 { // the stream dropped messages before they were read
 		if len(info.Subjects) == 0 { // with a subject filter, nothing counts as lost: the messages may have had other subjects
-			e.set.AddLost(info.First - 1 - e.position.Seq)
+			e.addLost(info.First - 1 - e.position.Seq)
 		}
 		e.position.Seq = info.First - 1
 	}

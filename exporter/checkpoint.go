@@ -7,6 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -29,6 +30,8 @@ type Checkpoint struct {
 	Sections []codec.Section         // the state to be written by Save
 	Raw      []collectors.RawSection // the state as read by Load
 	Size     int64                   // bytes written by Save or read by Load
+
+	days []history.File // the finished days of the report history that Sections includes
 }
 
 // restoreState decodes the checkpoint's KPI state and returns it with the settings that produced
@@ -67,9 +70,9 @@ const RecountHint = "to recount the events that are still in the stream, stop th
 	"checkpoints directory under --storage.path, change the exporter's job name in Prometheus, and start the exporter; " +
 	"recounting loses all data from events that the stream has already deleted (see deploy/docs/how-to/recovery.md)"
 
-// Store persists checkpoints and the scrape watermark, which is the stream position of the last
-// scrape. SetWatermark may run concurrently with the other methods. All other methods must be
-// called by one goroutine at a time.
+// Store persists checkpoints, the report history and the scrape watermark, which is the stream
+// position of the last scrape. SaveDay and SetWatermark may run concurrently with the other methods,
+// except Close. All other methods must be called by one goroutine at a time.
 type Store interface {
 	// Load returns the newest intact checkpoint. It returns ErrNoCheckpoint if there are no
 	// checkpoints, and ErrDamaged if all are damaged. Any other error must abort startup, so that
@@ -78,6 +81,8 @@ type Store interface {
 	// Save writes a checkpoint atomically. After a crash, Load returns either the new checkpoint or
 	// the previous checkpoint.
 	Save(*Checkpoint) error
+	// SaveDay durably writes a finished day of the report history, unless the store already has that time.
+	SaveDay(history.File) error
 	// Watermark returns the stream position of the last scrape, or a zero position if there was no
 	// scrape. The position's Time and Hash fields are not stored. After a power failure, the
 	// watermark may be out of date or damaged. If it is damaged, Watermark returns an error.

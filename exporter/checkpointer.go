@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 // checkpointer decides when a checkpoint is due and writes checkpoints one at a time in the
@@ -29,10 +30,12 @@ type checkpointer struct {
 	done        chan struct{}
 	wg          sync.WaitGroup
 
-	writing      sync.Mutex       // held while a checkpoint is written; guards the next three fields
+	writing      sync.Mutex       // held while a checkpoint is written; guards the next four fields
 	exists       bool             // whether a checkpoint has been saved or restored
 	epoch        uint64           // stream.Position.Epoch of the last checkpoint
 	counters     *counterSnapshot // counter values in the last checkpoint
+	days         []history.File   // the finished days in the last checkpoint that have no file yet
+	forced       atomic.Bool      // whether the next checkpoint is due even if no message was applied
 	seq          atomic.Uint64    // sequence number of the last checkpoint
 	attemptedSeq atomic.Uint64    // sequence number of the last attempt to write a checkpoint, even if it failed
 	failures     atomic.Int32     // number of consecutive failed writes that a restart might fix
@@ -55,9 +58,9 @@ func newCheckpointer(cfg config.Config, store Store, log *slog.Logger, metrics *
 }
 
 // restored tells the checkpointer which checkpoint was loaded at startup, and what its counter
-// values were.
-func (c *checkpointer) restored(cp *Checkpoint, state *counterSnapshot) {
-	c.exists, c.epoch, c.counters = true, cp.Epoch, state
+// values and its finished days were.
+func (c *checkpointer) restored(cp *Checkpoint, state *counterSnapshot, days []history.File) {
+	c.exists, c.epoch, c.counters, c.days = true, cp.Epoch, state, days
 	c.seq.Store(cp.Seq)
 	c.attemptedSeq.Store(cp.Seq)
 	c.metrics.checkpointSize.Set(float64(cp.Size))
@@ -77,6 +80,12 @@ func (c *checkpointer) trigger() {
 	case c.due <- struct{}{}:
 	default:
 	}
+}
+
+// force requests a checkpoint of a change that no message has caused, without blocking.
+func (c *checkpointer) force() {
+	c.forced.Store(true)
+	c.trigger()
 }
 
 // setInterval changes the checkpoint interval without blocking.
@@ -118,14 +127,23 @@ func (c *checkpointer) loop() {
 // first call to save, it returns the time since startup.
 func (c *checkpointer) age() time.Duration { return time.Since(*c.savedAt.Load()) }
 
-// save writes a checkpoint. It does nothing if the state is unchanged since the last checkpoint, or
-// if no stream has been opened yet.
+// save writes a checkpoint, and then the files of the finished days in the newest checkpoint.
 func (c *checkpointer) save() error {
 	c.writing.Lock()
 	defer c.writing.Unlock()
+	err := c.saveCheckpoint()
+	c.days = c.engine.storeDays(c.days)
+	return err
+}
+
+// saveCheckpoint writes a checkpoint. It does nothing if the state is unchanged since the last
+// checkpoint, or if no stream has been opened yet.
+func (c *checkpointer) saveCheckpoint() error {
 	checkedAt := time.Now()
 	at := c.engine.Position()
-	if at.Created.IsZero() || c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.hasUnsavedSettings() {
+	forced := c.forced.Swap(false)
+	unchanged := c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.hasUnsavedSettings()
+	if at.Created.IsZero() || unchanged && !forced {
 		c.savedAt.Store(&checkedAt)
 		return nil
 	}
@@ -147,7 +165,7 @@ func (c *checkpointer) save() error {
 		return err
 	}
 	elapsed := time.Since(start)
-	c.exists, c.epoch, c.counters = true, cp.Epoch, current
+	c.exists, c.epoch, c.counters, c.days = true, cp.Epoch, current, cp.days
 	c.seq.Store(cp.Seq)
 	c.failures.Store(0)
 	c.metrics.checkpointDuration.Set(elapsed.Seconds())

@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
@@ -42,8 +43,9 @@ type Engine struct {
 	settingsPending bool          // whether the configured settings (e.cfg) still have to replace e.active
 	settingsSaved   bool          // whether a checkpoint records the last settings change
 	set             *collectors.Set
+	recorder        *history.Recorder // records the report history of set
 	position        stream.Position
-	history         history
+	history         appliedHistory
 	rejects         rejectHistory
 	doubleCounts    doubleCountDetector
 	clockSkew       clockSkewDetector
@@ -70,6 +72,7 @@ func New(cfg config.Config, store Store, log *slog.Logger) (*Engine, error) {
 		status:  Status{Phase: PhaseConnecting},
 		digests: digester{every: digestInterval, pauseFactor: digestPauseFactor},
 	}
+	e.recorder = history.NewRecorder(e.set, cfg.KPIs.Session.Location)
 	e.activate(cfg)
 	e.metrics = newSelfMetrics(e)
 	if cfg.Partition.Enabled() {
@@ -103,6 +106,7 @@ func (e *Engine) restore() error {
 	}
 	e.set = set
 	e.activate(counting)
+	e.restoreRecorder(cp)
 	if e.cfg = e.cfg.WithLegacyDefaults(e.active.Legacy); e.cfg.Legacy {
 		e.log.Info("keeping the previous version's defaults for messenger channels; to use the new defaults, add them to the configuration file",
 			"new", config.MessengerDefaults())
@@ -111,7 +115,7 @@ func (e *Engine) restore() error {
 	e.position, e.lost = cp.Position, cp.Lost
 	e.gate = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
 	e.history.restore(cp.History)
-	e.checkpointer.restored(cp, readCounters(e.set))
+	e.checkpointer.restored(cp, readCounters(e.set), e.recorder.Finished())
 	e.log.Info("restored checkpoint", "stream", cp.Stream, "sequence", cp.Seq, "epoch", cp.Epoch)
 	return nil
 }
@@ -144,7 +148,7 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
 		}
 		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
-			e.set.AddLost(lost)
+			e.addLost(lost)
 		}
 		if e.applyMessage(m, &b.results[i]); m.Seq <= e.status.watermarkSeq {
 			e.status.LastScrapeTime = e.set.Clock()
@@ -169,6 +173,9 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 			e.traceSummaries.AddMessage(m.Header, m.Time)
 		case e.partition != nil:
 			e.partition.check(m, &result.event)
+		}
+		if e.set.Clock() == 0 && e.status.stream.First > 1 {
+			e.recorder.StartsLate(m.Time)
 		}
 		counted = e.set.Apply(m.Time, &result.event, result.reject) == collectors.Counted
 		if counted {
@@ -228,7 +235,7 @@ func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *count
 	now := readCounters(e.set)
 	cp := &Checkpoint{
 		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.position.Seq + e.behindWatermark(), Lost: e.lost,
-		Sections: e.set.Sections(), History: e.history.list(),
+		Sections: append(e.set.Sections(), e.recorder.Section()), History: e.history.list(), days: e.recorder.Finished(),
 	}
 	err := now.decreased(since)
 	return cp, now, err

@@ -1,6 +1,7 @@
 package exporter
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"iter"
@@ -9,6 +10,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
@@ -161,6 +163,9 @@ func rewrite(cfg config.Config, store GenerationStore, cp *Checkpoint, set *coll
 		return err
 	}
 	cp.Sections = set.Sections()
+	if s, ok := cp.historySection(); ok {
+		cp.Sections = append(cp.Sections, codec.Section{Name: s.Name, Version: s.Version, Write: func(w *codec.Writer) { w.Raw(s.Data) }})
+	}
 	if err := store.Save(cp); err != nil {
 		return err
 	}
@@ -187,6 +192,12 @@ func loadNewest(c config.Config, store Store) (*collectors.Set, *Checkpoint, err
 func openCheckpoint(c config.Config, cp *Checkpoint) (*collectors.Set, error) {
 	c.Partition = config.PartitionOf(cp.Fingerprint)
 	set, _, err := cp.restoreState(c)
-	cp.Raw = nil // free the encoded sections, which are as large as the state
+	// Free the encoded sections, which are as large as the state. The report history has no pseudonyms, so it stays as it is.
+	section, hasHistory := cp.historySection()
+	cp.Raw = nil
+	if hasHistory {
+		section.Data = bytes.Clone(section.Data)
+		cp.Raw = []collectors.RawSection{section}
+	}
 	return set, err
 }

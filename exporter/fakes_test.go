@@ -10,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -204,6 +205,8 @@ type memoryStore struct {
 	watermark       stream.Position
 	watermarkErr    error // returned by Watermark and SetWatermark
 	watermarkWrites int
+	days            []history.File
+	dayErr          error
 }
 
 func (s *memoryStore) Save(cp *Checkpoint) error {
@@ -222,6 +225,15 @@ func (s *memoryStore) Save(cp *Checkpoint) error {
 	saved.Size = cp.Size
 	s.checkpoints = append(s.checkpoints, &saved)
 	return nil
+}
+
+func (s *memoryStore) SaveDay(day history.File) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if s.dayErr == nil && !history.Covers(s.days, day.Range) {
+		s.days = append(s.days, day)
+	}
+	return s.dayErr
 }
 
 func (s *memoryStore) Load() (*Checkpoint, error) {

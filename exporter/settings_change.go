@@ -12,7 +12,7 @@ func (e *Engine) applyPendingSettings() {
 	e.settingsPending, e.settingsSaved = false, false
 	description := e.cfg.ChangesFrom(e.active)
 	e.activate(e.cfg.RecordChange(e.active, e.position.Seq))
-	e.set = e.set.Reconfigure(e.cfg.KPIs)
+	e.set = e.recorder.Reconfigure(e.cfg.KPIs)
 	e.digests.reset()
 	e.checkpointer.trigger()
 	e.log.Info("applied changed settings; existing counts are kept", "changes", description, "from_message", e.position.Seq+1)

@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -109,9 +108,9 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 	e.log.Warn("switching to another stream", "field", m.Field, "have", m.Have, "want", m.Want)
 	if e.cfg.OnMismatch == config.Reset {
 		e.activate(e.cfg)
-		e.set, e.settingsPending, e.settingsSaved, e.lost, e.gate = collectors.New(e.cfg.KPIs), false, true, 0, 0
+		e.set, e.settingsPending, e.settingsSaved, e.lost, e.gate = e.recorder.Restart(e.cfg.KPIs), false, true, 0, 0
 	}
-	e.history, e.status.LastScrapeTime = history{}, 0
+	e.history, e.status.LastScrapeTime = appliedHistory{}, 0
 	e.restartAt(to)
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -50,11 +51,13 @@ func inspectCommand(app *kingpin.Application) (string, cli.Command) {
 func verifyCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := checkpointClause(app).Command("verify", "Check checkpoints for corruption.\n\n"+
 		"This command verifies all checkpoints (files with the exporter's saved state) in a data directory, or a single checkpoint "+
-		"file or backup.\n\n"+
-		"Exits with 1 if a checkpoint is damaged or cannot be read.")
+		"file or backup. It also verifies the files of the report history, and lists those that are damaged.\n\n"+
+		"Exits with 1 if a checkpoint or a history file is damaged or cannot be read.")
 	path := addCheckpointPath(cmd)
 	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
-		return eachCheckpoint(path(), func(info storage.Info) {
+		var damagedDays []error
+		code, err := eachCheckpoint(path(), func(info storage.Info) {
+			damagedDays = append(damagedDays, info.DamagedDays...)
 			var damage *storage.DamageError
 			var version *storage.VersionError
 			switch { // The full text of these errors would repeat the path.
@@ -70,12 +73,22 @@ func verifyCommand(app *kingpin.Application) (string, cli.Command) {
 				fmt.Fprintf(std.Out, "%s: intact\n", info.Path)
 			}
 		})
+		if stat, _ := os.Stat(path()); err == nil && stat != nil && stat.IsDir() {
+			err = storage.VerifyHistory(cli.CheckpointDir(path()), func(err error) { damagedDays = append(damagedDays, err) })
+		}
+		for _, damage := range damagedDays {
+			fmt.Fprintln(std.Out, damage)
+		}
+		if err != nil || damagedDays != nil {
+			code = 1
+		}
+		return code, err
 	}
 }
 
 func backupCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := checkpointClause(app).Command("backup", "Write a backup to standard output.\n\n"+
-		"The backup is a tar archive that contains the newest intact checkpoint (the exporter's saved state) and the "+
+		"The backup is a tar archive that contains the newest intact checkpoint (the exporter's saved state), the report history and the "+
 		"pseudonymization key. If you keep the key outside the data directory with --users.key-file, back up that file separately. "+
 		"It is safe to run this command while the exporter is running.\n\n"+
 		"By default, the exporter writes a checkpoint every 30 seconds, so the backup may lack the newest events. To include all "+
@@ -86,9 +99,7 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("cannot write a backup to a terminal; redirect the output with > backup.tar, and run kubectl exec or " +
 				"docker exec without -t")
 		}
-		info, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) {
-			fmt.Fprintf(std.Err, "bot-exporter: skipped a checkpoint: %s\n", err)
-		})
+		info, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) { printSkipped(std.Err, err) })
 		switch {
 		case errors.Is(err, fs.ErrNotExist), errors.Is(err, exporter.ErrNoCheckpoint):
 			return 1, fmt.Errorf("failed to back up %s: %w; set --storage.path to the data directory of an exporter that has "+
@@ -98,6 +109,15 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		describeBackup(std.Err, info)
 		return 0, nil
+	}
+}
+
+// printSkipped reports a damaged file that a backup or a restore has left out.
+func printSkipped(w io.Writer, err error) {
+	if errors.Is(err, history.ErrDamaged) {
+		fmt.Fprintf(w, "bot-exporter: skipped a day of the report history: %s\n", err)
+	} else {
+		fmt.Fprintf(w, "bot-exporter: skipped a checkpoint: %s\n", err)
 	}
 }
 
@@ -125,7 +145,8 @@ func restoreCommand(app *kingpin.Application) (string, cli.Command) {
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		raw := func(r io.Reader) (io.Reader, error) { return r, nil }
 		err := cli.WithInput(ctx, *file, std.In, raw, func(r io.Reader) error {
-			restored, err := storage.Restore(cli.CheckpointDir(*dir), cmp.Or(*file, "standard input"), r)
+			skipped := func(err error) { printSkipped(std.Err, err) }
+			restored, err := storage.Restore(cli.CheckpointDir(*dir), cmp.Or(*file, "standard input"), r, skipped)
 			if err == nil {
 				fmt.Fprintln(std.Out, restored)
 			}

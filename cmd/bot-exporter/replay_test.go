@@ -102,7 +102,7 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 		defer packed.Close()
 		r, err := textinput.Decompress(packed)
 		require.NoError(t, err)
-		_, err = storage.Restore(filepath.Join(dir, "checkpoints"), "released.snap", r)
+		_, err = storage.Restore(filepath.Join(dir, "checkpoints"), "released.snap", r, nil)
 		require.NoError(t, err)
 	}
 

@@ -173,9 +173,12 @@ func (r *Reader) Len(size int) int {
 }
 
 // String reads a string.
-func (r *Reader) String() string {
+func (r *Reader) String() string { return string(r.Bytes()) }
+
+// Bytes reads a string without copying it. The result shares memory with the Reader's input.
+func (r *Reader) Bytes() []byte {
 	n := r.Len(1)
-	s := string(r.b[:n])
+	b := r.b[:n:n]
 	r.b = r.b[n:]
-	return s
+	return b
 }

@@ -109,7 +109,7 @@ func TestBackupRoundTrip(t *testing.T) {
 	other, otherID := storageWithKey(t, 7)
 	before, err := storage.List(other)
 	must(t, err)
-	_, err = storage.Restore(other, "backup.tar", newest)
+	_, err = storage.Restore(other, "backup.tar", newest, nil)
 	must(t, err)
 	requireNewest(t, other, 3, id)
 	_, err = restore(other, before[0])
@@ -142,7 +142,7 @@ func TestRestoreAcceptsArchiveInAnyOrder(t *testing.T) {
 	one, two, three := filepath.Base(paths[2]), filepath.Base(paths[1]), filepath.Base(paths[0])
 	for _, names := range [][]string{{one, two, three, "lock", "users.key"}, {"users.key", three, two, one}, {two, "lock", three, "users.key", one}} {
 		to := t.TempDir()
-		_, err := storage.Restore(to, "all.tar", tarOf(t, dir, names...))
+		_, err := storage.Restore(to, "all.tar", tarOf(t, dir, names...), nil)
 		must(t, err)
 		requireNewest(t, to, 3, id)
 	}
@@ -159,7 +159,7 @@ func TestRestoreAcceptsArchiveInAnyOrder(t *testing.T) {
 		"restore checkpoint: cannot read x (truncated)": strings.NewReader("BOTXSNAP"),
 	} {
 		t.Run(wantErr, func(t *testing.T) {
-			_, err := storage.Restore(to, "x", from)
+			_, err := storage.Restore(to, "x", from, nil)
 			require.ErrorContains(t, err, wantErr)
 		})
 	}

@@ -79,7 +79,7 @@ var checkpointReaders = []struct {
 	}},
 	{"Restore of an archive", func(t *testing.T, d damagedCheckpoint) {
 		target := filepath.Join(t.TempDir(), "target")
-		_, err := storage.Restore(target, "backup.tar", tarOf(t, d.dir, filepath.Base(d.path)))
+		_, err := storage.Restore(target, "backup.tar", tarOf(t, d.dir, filepath.Base(d.path)), nil)
 		requireDamage(t, err, "backup.tar", d.reason)
 		require.NoDirExists(t, target)
 	}},

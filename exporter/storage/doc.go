@@ -5,6 +5,7 @@
 //     failing disk loses at most the newest checkpoint.
 //   - The scrape watermark, which is the stream position of the last scrape (scrape_watermark.go). It is usually ahead of the
 //     checkpoints, and it prevents the engine from serving lower counters after a crash.
+//   - The finished days of the report history, in a subdirectory (history.go). Package history defines their format.
 //   - The pseudonymization key (pseudonymization_key.go), which is created once and replaced only on request.
 //   - The name of the NATS consumer (consumer_name.go), so that the next process can delete a consumer that a killed process left
 //     behind.

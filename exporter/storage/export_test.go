@@ -4,6 +4,7 @@ import (
 	"crypto/sha256"
 	"encoding/binary"
 	"hash/crc32"
+	"io"
 	"slices"
 )
 
@@ -11,7 +12,6 @@ var (
 	Decode    = decode
 	Encode    = encode
 	CreateKey = createKey
-	Unpack    = unpack
 )
 
 const (
@@ -50,4 +50,9 @@ func Parts(b []byte) (header, data, table []byte) {
 	end := len(b) - trailerSize - crcSize
 	from := end - int(binary.LittleEndian.Uint64(b[len(b)-trailerSize:]))
 	return slices.Clone(b[prefixSize+4 : start]), slices.Clone(b[start+crcSize : from]), slices.Clone(b[from:end])
+}
+
+func Unpack(from io.Reader) (checkpoint []byte, key *[16]byte, err error) {
+	backup, err := unpack(from)
+	return backup.checkpoint, backup.key, err
 }

@@ -20,6 +20,8 @@ type Info struct {
 	Header   exporter.Checkpoint // the checkpoint's metadata, without its section data
 	Sections []SectionInfo
 	Err      error // nil if the checkpoint is intact
+
+	DamagedDays []error // the damaged history files in a backup archive
 }
 
 // SectionInfo describes one section.
@@ -51,7 +53,7 @@ func (info *Info) read(f File) error {
 	if err != nil || strings.HasPrefix(magic, string(start)) {
 		return info.fill(f)
 	}
-	b, _, err := fromArchive(io.NewSectionReader(f, 0, info.Size))
+	backup, err := fromArchive(io.NewSectionReader(f, 0, info.Size))
 	switch {
 	case errors.Is(err, errNoArchive):
 		return info.fill(f)
@@ -60,8 +62,13 @@ func (info *Info) read(f File) error {
 	case err != nil:
 		return damage(Truncated, "%w", err)
 	}
-	info.Size = int64(len(b))
-	return info.fill(bytes.NewReader(b))
+	for _, day := range backup.days {
+		if _, err := readIntact(day); err != nil {
+			info.DamagedDays = append(info.DamagedDays, fmt.Errorf("%s: %w", day.Name(), err))
+		}
+	}
+	info.Size = int64(len(backup.checkpoint))
+	return info.fill(bytes.NewReader(backup.checkpoint))
 }
 
 func (info *Info) fill(f io.ReaderAt) error {

@@ -56,7 +56,7 @@ func restore(dir, path string) (string, error) {
 		return "", err
 	}
 	defer f.Close()
-	return storage.Restore(dir, path, f)
+	return storage.Restore(dir, path, f, nil)
 }
 
 func TestRestore(t *testing.T) {

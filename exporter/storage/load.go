@@ -83,6 +83,29 @@ func read(fsys FS, path string) ([]byte, error) {
 	return b, withPath(path, err)
 }
 
+// readSection verifies a checkpoint file and returns its header and one section, without loading the others.
+// The section has no data if the checkpoint lacks it.
+func readSection(path, name string) (*exporter.Checkpoint, collectors.RawSection, error) {
+	section := collectors.RawSection{Name: name}
+	f, size, err := open(OS, path)
+	if err != nil {
+		return nil, section, err
+	}
+	defer func() { _ = f.Close() }()
+	l, err := parse(f, size)
+	if err == nil {
+		err = l.check(f)
+	}
+	if err != nil {
+		return nil, section, withPath(path, err)
+	}
+	if i := slices.IndexFunc(l.sections, func(s sectionEntry) bool { return s.name == name }); i >= 0 {
+		section.Version = l.sections[i].version
+		section.Data, err = readAt(f, l.sections[i].off, int(l.sections[i].size))
+	}
+	return l.header, section, withPath(path, err)
+}
+
 func open(fsys FS, path string) (File, int64, error) {
 	f, err := fsys.Open(path)
 	if err != nil {

@@ -9,6 +9,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
 )
@@ -35,6 +36,8 @@ type Store struct {
 	gens      []generation // the checkpoint files, oldest first
 	trash     []string     // files that could not be removed yet
 	watermark watermarkFile
+
+	historyLock sync.Mutex // held by SaveDay
 }
 
 var _ exporter.GenerationStore = (*Store)(nil)

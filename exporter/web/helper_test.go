@@ -25,6 +25,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -122,6 +123,7 @@ type nopStore struct{ err error }
 func (n nopStore) Load() (*exporter.Checkpoint, error) { return nil, exporter.ErrNoCheckpoint }
 func (n nopStore) Save(*exporter.Checkpoint) error     { return n.err }
 func (nopStore) Watermark() (stream.Position, error)   { return stream.Position{}, nil }
+func (nopStore) SaveDay(history.File) error            { return nil }
 func (nopStore) SetWatermark(stream.Position) error    { return nil }
 func (nopStore) Close() error                          { return nil }
 

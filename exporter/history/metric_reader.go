@@ -1,0 +1,207 @@
+package history
+
+import (
+	"math"
+	"slices"
+	"strings"
+	"sync"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// IsLevel reports whether reports need the value of a metric at the end of a period, rather than its change. That is
+// the case for the rolling counts of users.
+func IsLevel(def *metric.Def) bool { return collectors.Series{Metric: def}.Windowed() }
+
+// reportedGauges returns the gauges that a report can read. The history omits the others, such as timestamps.
+var reportedGauges = sync.OnceValue(func() map[*metric.Def]bool {
+	gauges := map[*metric.Def]bool{}
+	for _, m := range collectors.Catalog() {
+		kpis := slices.Concat(m.KPIs, m.Details)
+		for _, b := range m.Breakdowns {
+			for i := range b.Columns {
+				kpis = append(kpis, b.Columns[i].KPI)
+			}
+		}
+		for i := range kpis {
+			for _, s := range kpis[i].Numerator.And(kpis[i].Denominator).Series {
+				gauges[s.Metric] = s.Metric.Type == metric.TypeGauge
+			}
+		}
+	}
+	return gauges
+})
+
+// metricReader finds out how the series of a Set have changed since it last read them.
+type metricReader struct {
+	set      *collectors.Set
+	removals uint64
+	families []followedFamily
+
+	scalars   []float64 // buffer
+	histogram metric.HistogramValue
+}
+
+type followedFamily struct {
+	metric.Family
+	isLevel bool
+	series  []followedSeries // in the order of the family
+}
+
+type followedSeries struct {
+	seriesID
+	index int // in Day.Series
+	last  Value
+}
+
+// seriesID tells a series from an earlier series with the same labels, which was retired.
+type seriesID struct {
+	name  string
+	start int64
+}
+
+// newMetricReader returns a reader that adds the future changes of set to the day. The first change of a level is
+// its whole value.
+func newMetricReader(set *collectors.Set, day *Day) *metricReader {
+	r := &metricReader{set: set, removals: set.Removals()}
+	for _, f := range set.Families() {
+		if def := f.Def(); def.Type != metric.TypeGauge || reportedGauges()[def] {
+			r.families = append(r.families, followedFamily{Family: f, isLevel: IsLevel(def)})
+		}
+	}
+	r.read(&Day{}, 0, set.Clock())
+	r.startDay(day)
+	return r
+}
+
+func (r *metricReader) clone() *metricReader {
+	c := &metricReader{set: r.set, removals: r.removals, families: slices.Clone(r.families)}
+	for i := range c.families {
+		c.families[i].series = slices.Clone(c.families[i].series)
+	}
+	return c
+}
+
+// startDay adds all known series to the day, even if they do not change, because a report distinguishes 0 from no data.
+func (r *metricReader) startDay(day *Day) {
+	for _, f := range r.families {
+		for i := range f.series {
+			s := &f.series[i]
+			s.index = len(day.Series)
+			day.Series = append(day.Series, s.name)
+			if f.isLevel {
+				s.last = Value{}
+			}
+		}
+	}
+}
+
+// cancelLevels sets the levels in the day back to 0.
+func (r *metricReader) cancelLevels(day *Day, step Step) {
+	isLevel := make([]bool, len(day.Series))
+	for _, f := range r.families {
+		if f.isLevel {
+			prefix := f.Def().Name + labelSeparator
+			for i, name := range day.Series {
+				isLevel[i] = isLevel[i] || strings.HasPrefix(name, prefix)
+			}
+		}
+	}
+	for _, p := range day.Changes {
+		if series, _ := p.Series(); isLevel[series] {
+			day.Changes = append(day.Changes, Point{p.cell, step, -p.N})
+		}
+	}
+}
+
+// hasLevels reports whether any level was above 0 when it was last read.
+func (r *metricReader) hasLevels() bool {
+	return slices.ContainsFunc(r.families, func(f followedFamily) bool {
+		return f.isLevel && slices.ContainsFunc(f.series, func(s followedSeries) bool { return s.last != Value{} })
+	})
+}
+
+// read adds the changes since the last call to a step of the day. It reads the levels as of the given time.
+func (r *metricReader) read(day *Day, step Step, at int64) {
+	moved := r.removals != r.set.Removals()
+	r.removals = r.set.Removals()
+	for i := range r.families {
+		r.families[i].findSeries(day, moved)
+		r.readFamily(&r.families[i], day, step, at)
+	}
+}
+
+// readLevels is a faster form of read for the case that only time has passed.
+func (r *metricReader) readLevels(day *Day, step Step, at int64) {
+	for i := range r.families {
+		if r.families[i].isLevel {
+			r.readFamily(&r.families[i], day, step, at)
+		}
+	}
+}
+
+func (r *metricReader) readFamily(f *followedFamily, day *Day, step Step, at int64) {
+	switch family := f.Family.(type) {
+	case metric.Histograms:
+		r.readHistograms(family, f.series, day, step)
+	case metric.Scalars:
+		r.scalars = family.Read(r.scalars[:0], at)
+		for i, v := range r.scalars {
+			f.series[i].update(valueOf(v, 0), day, step)
+		}
+	}
+}
+
+func (r *metricReader) readHistograms(family metric.Histograms, series []followedSeries, day *Day, step Step) {
+	for i := range series {
+		if int64(family.Count(i)) != series[i].last.Count() {
+			family.Read(i, &r.histogram)
+			series[i].update(valueOf(r.histogram.Sum, r.histogram.Count), day, step)
+		}
+	}
+}
+
+// findSeries adds the new series of the family to the day. If moved is true, the indexes of the known series may have
+// changed. A removed series has no unread changes, because a label value is retired only after weeks without use.
+func (f *followedFamily) findSeries(day *Day, moved bool) {
+	var known map[seriesID]followedSeries
+	if _, retires := f.Family.(metric.Retiring); moved && retires {
+		known = make(map[seriesID]followedSeries, len(f.series))
+		for _, s := range f.series {
+			known[s.seriesID] = s
+		}
+		f.series = f.series[:0]
+	}
+	for i := len(f.series); i < f.Len(); i++ {
+		id := seriesID{strings.Join(f.Labels([]string{f.Def().Name}, i), labelSeparator), f.Start(i)}
+		s, ok := known[id]
+		if !ok {
+			s = followedSeries{seriesID: id, index: len(day.Series)}
+			day.Series = append(day.Series, id.name)
+		}
+		f.series = append(f.series, s)
+	}
+}
+
+func (s *followedSeries) update(now Value, day *Day, step Step) {
+	if now == s.last {
+		return
+	}
+	for f := range fields {
+		if change := now[f] - s.last[f]; change != 0 {
+			day.Changes = append(day.Changes, Point{seriesCell(s.index, f), step, change})
+		}
+	}
+	s.last = now
+}
+
+func valueOf(number float64, count uint64) Value {
+	const limit = 1 << 62 // a conversion that overflows would depend on the processor
+	number = min(max(number, -limit), limit)
+	v := Value{whole: int64(number), observations: int64(count)}
+	if fraction := number - float64(v[whole]); fraction != 0 {
+		v[billionths] = int64(math.Round(fraction * 1e9))
+	}
+	return v
+}

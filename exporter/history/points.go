@@ -1,0 +1,123 @@
+package history
+
+import (
+	"cmp"
+	"maps"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/codec"
+)
+
+// A list of points is sorted by cell and then by step, latest first. It is written column by column, because similar
+// numbers compress better together:
+//
+//	totals  the number of cells, each cell as the difference from the cell before, and the total of each cell
+//	steps   the number of points of each cell, each step as the difference from the step before, and the N of each point
+
+// writePoints writes points whose steps are not after last.
+func writePoints(totals, steps *codec.Writer, points []Point, last Step) {
+	cells := groupByCell(points)
+	totals.Uint(uint64(len(cells)))
+	previous := uint64(0)
+	for _, cell := range cells {
+		totals.Uint(cell[0].cell - previous)
+		previous = cell[0].cell
+	}
+	for _, cell := range cells {
+		total := int64(0)
+		for _, p := range cell {
+			total += p.N
+		}
+		totals.Int(total)
+		steps.Uint(uint64(len(cell)))
+	}
+	for _, cell := range cells {
+		later := last
+		for _, p := range cell {
+			steps.Uint(uint64(later - p.Step))
+			later = p.Step
+		}
+	}
+	for _, cell := range cells {
+		for _, p := range cell {
+			steps.Int(p.N)
+		}
+	}
+}
+
+// groupByCell returns the points of each cell, in the order of the file. It merges the points that have the same cell
+// and step, and drops those that change nothing.
+func groupByCell(points []Point) (cells [][]Point) {
+	sizes := map[uint64]int{}
+	for _, p := range points {
+		sizes[p.cell]++
+	}
+	order, next, size := slices.Sorted(maps.Keys(sizes)), make(map[uint64]int, len(sizes)), 0
+	for _, cell := range order {
+		next[cell] = size
+		size += sizes[cell]
+	}
+	sorted := make([]Point, size)
+	for _, p := range slices.Backward(points) { // a Recorder appends in the order of time, which leaves little to sort
+		sorted[next[p.cell]] = p
+		next[p.cell]++
+	}
+	for _, cell := range order {
+		if merged := mergeSteps(sorted[next[cell]-sizes[cell] : next[cell]]); len(merged) > 0 {
+			cells = append(cells, merged)
+		}
+	}
+	return cells
+}
+
+// mergeSteps reduces the points of one cell to one point for each step that has a change.
+func mergeSteps(points []Point) []Point {
+	slices.SortFunc(points, func(a, b Point) int { return cmp.Compare(b.Step, a.Step) })
+	merged := points[:1]
+	for _, p := range points[1:] {
+		if last := &merged[len(merged)-1]; last.Step == p.Step {
+			last.N += p.N
+		} else {
+			merged = append(merged, p)
+		}
+	}
+	return slices.DeleteFunc(merged, func(p Point) bool { return p.N == 0 })
+}
+
+// maxStepsPerDay is more than any day has, even where a time zone has repeated a date.
+const maxStepsPerDay = 256
+
+// readPoints appends the output of writePoints to an empty list. If steps is nil, it appends only the total of each cell.
+func readPoints(points []Point, totals, steps *codec.Reader, last Step) []Point {
+	cell := uint64(0)
+	for range totals.Len(2) {
+		cell += totals.Uint()
+		points = append(points, Point{cell: cell, Step: last})
+	}
+	for i := range points {
+		points[i].N = totals.Int()
+	}
+	if steps == nil {
+		return points
+	}
+	sizes := make([]int, len(points))
+	for i := range sizes {
+		sizes[i] = steps.Len(2)
+	}
+	var all []Point
+	for i, size := range sizes {
+		age := uint64(0)
+		for range size {
+			age += min(steps.Uint(), maxStepsPerDay)
+			if age >= maxStepsPerDay || steps.Err() != nil {
+				steps.Fail()
+				return nil
+			}
+			all = append(all, Point{cell: points[i].cell, Step: last - Step(age)})
+		}
+	}
+	for i := range all {
+		all[i].N = steps.Int()
+	}
+	return all
+}

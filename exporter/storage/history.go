@@ -1,0 +1,198 @@
+package storage
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+)
+
+// historyName is the name of the subdirectory that holds the files of the report history.
+const historyName = "history"
+
+// HistoryPath returns the path of a history file, given the directory of the checkpoints.
+func HistoryPath(dir string, l history.Label) string {
+	return filepath.Join(dir, historyName, l.Name())
+}
+
+// ListHistory returns the history files that belong to the checkpoints in dir. It does not lock the directory.
+func ListHistory(dir string) ([]history.File, error) {
+	files, _, err := listHistory(OS, dir)
+	return files, err
+}
+
+// listHistory also returns the paths of the temporary files that failed writes have left behind.
+func listHistory(fsys FS, dir string) (files []history.File, leftovers []string, err error) {
+	names, err := fsys.ReadDir(filepath.Join(dir, historyName))
+	if notExist(err) {
+		return nil, nil, nil
+	}
+	if err != nil {
+		return nil, nil, fmt.Errorf("cannot list the report history: %w", err)
+	}
+	slices.Sort(names)
+	for _, name := range names {
+		name, isTemporary := strings.CutSuffix(name, tempSuffix)
+		label, ok := history.ParseName(name)
+		switch path := HistoryPath(dir, label); {
+		case !ok:
+		case isTemporary:
+			leftovers = append(leftovers, path+tempSuffix)
+		default:
+			files = append(files, history.File{Label: label, Read: func() ([]byte, error) { return readHistoryFile(fsys, path) }})
+		}
+	}
+	return files, leftovers, nil
+}
+
+func readHistoryFile(fsys FS, path string) ([]byte, error) {
+	f, err := fsys.Open(path)
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = f.Close() }()
+	size, err := f.Size()
+	if err != nil {
+		return nil, err
+	}
+	if size > history.MaxFileSize {
+		return nil, fmt.Errorf("%w: it has %d bytes", history.ErrDamaged, size)
+	}
+	data := make([]byte, size)
+	_, err = io.ReadFull(io.NewSectionReader(f, 0, size), data)
+	return data, err
+}
+
+// readIntact returns the contents of a history file, or an error if they are damaged. A file in a newer
+// format counts as intact, so that it survives a rollback.
+func readIntact(f history.File) ([]byte, error) {
+	data, err := f.Read()
+	if err != nil {
+		return nil, err
+	}
+	if err := history.Verify(f.Label, data); errors.Is(err, history.ErrDamaged) {
+		return nil, err
+	}
+	return data, nil
+}
+
+// VerifyHistory calls damaged for each history file in dir that is damaged or unreadable.
+func VerifyHistory(dir string, damaged func(error)) error {
+	files, err := ListHistory(dir)
+	for _, f := range files {
+		if _, err := readIntact(f); err != nil && !notExist(err) {
+			damaged(fmt.Errorf("%s: %w", HistoryPath(dir, f.Label), err))
+		}
+	}
+	return err
+}
+
+// History is the report history of an exporter, up to one of its checkpoints.
+type History struct {
+	Files      []history.File
+	Checkpoint *exporter.Checkpoint // without its sections
+}
+
+// ErrNoHistory means that an exporter does not record the history, or has yet to fill it from the stream.
+var ErrNoHistory = errors.New("the checkpoint has no complete report history")
+
+// LoadHistory returns the history in dir up to its newest intact checkpoint. It does not lock the directory.
+func LoadHistory(dir string) (*History, error) {
+	paths, err := List(dir)
+	if err != nil {
+		return nil, err
+	}
+	// The checkpoint is read first, because a day leaves the checkpoints only after it has been stored.
+	h, section, err := &History{}, collectors.RawSection{}, exporter.ErrNoCheckpoint
+	for i := 0; i < len(paths) && err != nil; i++ {
+		h.Checkpoint, section, err = readSection(paths[i], history.SectionName)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if section.Data == nil {
+		return nil, ErrNoHistory
+	}
+	unstored, missedUntil, err := history.FilesIn(section)
+	if err != nil {
+		return nil, err
+	}
+	if missedUntil != 0 {
+		return nil, ErrNoHistory
+	}
+	stored, err := ListHistory(dir)
+	h.Files = append(stored, unstored...)
+	return h, err
+}
+
+// SaveDay stores a finished day of the report history, unless intact files already cover its time. It then removes the
+// days that have expired.
+func (s *Store) SaveDay(day history.File) error {
+	s.historyLock.Lock()
+	defer s.historyLock.Unlock()
+	files, leftovers, err := listHistory(s.cfg.FS, s.cfg.Dir)
+	if err != nil {
+		return err
+	}
+	remove(s.cfg.FS, leftovers)
+	overlapping := slices.DeleteFunc(slices.Clone(files), func(f history.File) bool {
+		if !f.Overlaps(day.Range) {
+			return true
+		}
+		_, err := readIntact(f)
+		return err != nil
+	})
+	if history.Covers(overlapping, day.Range) {
+		return nil
+	}
+	if err := s.writeDay(day); err != nil {
+		return err
+	}
+	if left := remove(s.cfg.FS, s.expiredDays(append(files, day))); len(left) > 0 {
+		s.cfg.Warn(fmt.Errorf("cannot remove old history files (%d left), starting with %s", len(left), left[0]))
+	}
+	return nil
+}
+
+func (s *Store) writeDay(day history.File) error {
+	data, err := day.Read()
+	if err != nil {
+		return err
+	}
+	dir := filepath.Join(s.cfg.Dir, historyName)
+	if err := s.checkLock(); err != nil {
+		return err
+	}
+	if err := s.cfg.FS.MkdirAll(dir); err != nil {
+		return err
+	}
+	_, err = writeAtomically(s.cfg.FS, dir, HistoryPath(s.cfg.Dir, day.Label), func(w io.Writer) error {
+		_, err := w.Write(data)
+		return err
+	})
+	return err
+}
+
+// expiredDays returns the paths of the files whose dates are not among the newest history.KeptDays dates.
+func (s *Store) expiredDays(files []history.File) (paths []string) {
+	var dates []session.Date
+	for _, f := range files {
+		dates = append(dates, f.Date)
+	}
+	slices.Sort(dates)
+	dates = slices.Compact(dates)
+	oldestKept := dates[max(0, len(dates)-history.KeptDays)]
+	for _, f := range files {
+		if f.Date < oldestKept {
+			paths = append(paths, HistoryPath(s.cfg.Dir, f.Label))
+		}
+	}
+	return paths
+}
