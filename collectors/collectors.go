@@ -29,6 +29,7 @@ type Module struct {
 	Details    []KPI       // KPIs that only detailed reports show, after the other KPIs
 	Breakdowns []Breakdown // tables of detailed reports, in display order
 	Releases   Count       // counts the releases of bots; empty in all modules but one
+	UserGauges []UserGauge // the gauges that count unique users in rolling windows
 
 	families []metric.Family // the module's metrics with their values; Defs is derived from this list
 	kinds    []event.Kind    // event kinds for which the count function is called
@@ -37,6 +38,13 @@ type Module struct {
 	// when chats close or daily message counts are reported. It must not retain its argument, which
 	// is reused.
 	count func(*session.Fact)
+}
+
+// UserGauge says which users a gauge with the label window counts, so that reports can count them for any
+// run of days instead. A gauge of several cohorts has the label cohort.
+type UserGauge struct {
+	Metric  *metric.Def
+	Cohorts []session.Cohort
 }
 
 // ReleaseEvent is the name of the custom event with which a bot reports that a new version was deployed.
@@ -106,6 +114,9 @@ func Catalog() []*Module {
 		m.Dashboard = DashboardOf(m.Name)
 		for _, f := range m.families {
 			m.Defs = append(m.Defs, f.Def())
+			if f, ok := f.(interface{ userGauge() UserGauge }); ok {
+				m.UserGauges = append(m.UserGauges, f.userGauge())
+			}
 		}
 	}
 	return list

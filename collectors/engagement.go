@@ -84,6 +84,8 @@ func (c *cohorts) stride() int      { return len(c.list) * len(c.windows) }
 func (c *cohorts) Len() int         { return c.pairs.Len() * c.stride() }
 func (*cohorts) Start(int) int64    { return 0 }
 
+func (c *cohorts) userGauge() UserGauge { return UserGauge{c.def, c.list} }
+
 func (c *cohorts) Labels(dst []string, i int) []string {
 	bot, channel := c.pairs.Labels(metric.Pair(i / c.stride()))
 	dst = append(dst, bot, channel)

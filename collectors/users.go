@@ -71,6 +71,10 @@ func (*activeUsers) Def() *metric.Def { return UsersActive }
 func (a *activeUsers) Len() int       { return a.sessions.Groups() * len(a.windows) }
 func (*activeUsers) Start(int) int64  { return 0 }
 
+func (*activeUsers) userGauge() UserGauge {
+	return UserGauge{UsersActive, []session.Cohort{session.CohortActive}}
+}
+
 func (a *activeUsers) Labels(dst []string, i int) []string {
 	p, device, browser := a.sessions.Group(i / len(a.windows))
 	bot, channel := a.pairs.Labels(p)

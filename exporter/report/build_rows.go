@@ -10,26 +10,46 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// addModules adds the rows of all KPIs in m.query. The rows of the columns, which are the KPIs that
-// only breakdowns have, go to m.breakdownRows.
-func (m *builder) addModules(catalog, columns []*collectors.Module) {
+// addModules adds the rows of all KPIs in m.query, which has the KPIs of the three arguments in that order.
+//
+// Readers get the KPIs of the catalog, with the users of the period in place of the users of a rolling window. CSV and
+// JSON have the rows of all three, because scripts depend on the rolling windows and on the order of the rows.
+func (m *builder) addModules(catalog, columns, periodUsers []*collectors.Module) {
 	m.groups = m.findGroups()
-	kpi := 0
-	add := func(module *collectors.Module) {
-		for range module.KPIs {
+	type kpiID struct{ module, name string }
+	rowsOf, kpi := map[kpiID][]Row{}, 0
+	for _, module := range slices.Concat(catalog, columns, periodUsers) {
+		for i := range module.KPIs {
+			m.Rows = nil
 			m.addKPI(module.Title, kpi)
+			m.exportedRows = append(m.exportedRows, m.Rows...)
+			rowsOf[kpiID{module.Title, module.KPIs[i].Name}] = m.Rows
 			kpi++
 		}
 	}
+	m.exportedRows = append(m.exportedRows, m.dataWarningRows()...)
+	m.Rows = nil
 	for _, module := range catalog {
-		add(module)
+		first := len(m.Rows)
+		for i := range module.KPIs {
+			m.Rows = append(m.Rows, rowsOf[kpiID{module.Title, module.KPIs[i].Name}]...)
+		}
+		dropRepeatedDescriptions(m.Rows[first:])
 		m.noteEmptyModule(module)
 	}
-	listed := len(m.Rows)
-	for _, module := range columns {
-		add(module)
+}
+
+// dropRepeatedDescriptions keeps only the first row's copy of each description. A total and its breakdown often have
+// the same description.
+func dropRepeatedDescriptions(rows []Row) {
+	seen := map[string]bool{}
+	for i := range rows {
+		row := &rows[i]
+		if seen[row.description] && !row.unknown() {
+			row.description = ""
+		}
+		seen[row.description] = true
 	}
-	m.Rows, m.breakdownRows = m.Rows[:listed:listed], m.Rows[listed:]
 }
 
 // findGroups returns the bots, channels or (bot, channel) pairs for which at least one KPI has a
@@ -49,18 +69,15 @@ func (m *builder) findGroups() []string {
 // addKPI appends the report rows for the KPI with the given index in m.query.KPIs.
 func (m *builder) addKPI(module string, kpi int) {
 	k := &m.query.KPIs[kpi]
-	row := Row{Module: module, KPI: k.Name, Key: k.Key(), Unit: k.Unit, primary: k.Primary, rolling: k.Windowed()}
-	if row.rolling {
-		window := m.query.windowSuffix()
-		row.KPI, row.Key = row.KPI+window, row.Key+window
+	row := Row{Module: module, KPI: k.Name, Key: k.Key(), Unit: k.Unit, primary: k.Primary, rolling: isRolling(k)}
+	row.KPI += m.query.windowSuffix(k)
+	row.Key += m.query.windowSuffix(k)
+	if k.Windowed() && !row.rolling {
+		row.Key += periodKeySuffix
 	}
-	// Omit the description if it only repeats the KPI's name. Also omit it if an earlier KPI of the
-	// module has the same description, as a total and its breakdown often do.
-	if k.Description != k.Name+"." &&
-		!slices.ContainsFunc(m.Rows, func(r Row) bool { return r.Module == module && r.description == k.Description }) {
+	if k.Description != k.Name+"." { // a description that only repeats the name is omitted
 		row.description = k.Description
 	}
-	m.countAllUsers(k, &row)
 	// Show the description only once per KPI. After this KPI's rows have been added, clear the
 	// description in all but the first of them.
 	defer func(first int) {

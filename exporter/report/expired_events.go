@@ -5,24 +5,27 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
-
-// minVisitHistory is how far back a report must know the earlier visits to tell new users from returning
-// users. An exact answer takes the whole user retention, which few streams keep, so a report accepts
-// this much and says how far back it looked.
-const minVisitHistory = 7 * 24 * time.Hour
 
 // expiry describes a stream that has lost its oldest events. A nil expiry stands for a complete history.
 type expiry struct {
 	oldest          time.Time     // when the oldest remaining message was stored
 	userRetention   time.Duration // how long inactive users are remembered
 	recontactWindow time.Duration
+	// filled is the part of a history that was counted from such a stream. It is nil if all the data was.
+	filled *TimeRange
+}
+
+func newExpiry(oldest time.Time, cfg *session.Config) *expiry {
+	return &expiry{oldest: oldest, userRetention: cfg.Retention, recontactWindow: cfg.RecontactWindow}
 }
 
 // isWrong reports whether the KPI cannot be calculated for s, because it depends on expired events.
-// A plain total is never wrong in this sense. It covers the remaining events, as HistoryNote says.
+// A plain total is never wrong in this sense. It covers the remaining events, as expiryNote says.
 func (e *expiry) isWrong(k *collectors.KPI, s TimeRange, window time.Duration) bool {
-	return e != nil && e.lacks(k, s, window, min(minVisitHistory, e.userRetention))
+	return e != nil && e.lacks(k, s, window, min(history.MinVisitHistory, e.userRetention))
 }
 
 // isPartial is like isWrong, but it is also true if only some of the earlier visits have expired.
@@ -33,7 +36,13 @@ func (e *expiry) isPartial(k *collectors.KPI, s TimeRange, window time.Duration)
 
 // lacks reports whether the KPI needs expired events for s, if it looks for earlier visits over the given duration.
 func (e *expiry) lacks(k *collectors.KPI, s TimeRange, window, visits time.Duration) bool {
-	if k.Windowed() {
+	if isRolling(k) {
+		s.From = s.To.Add(-time.Nanosecond) // the value is read at the end
+	}
+	if e.filled != nil && (!s.From.Before(e.filled.To) || !s.To.After(e.filled.From)) {
+		return false
+	}
+	if isRolling(k) {
 		s.From = s.To.Add(-window)
 	}
 	switch k.Lookback {
@@ -42,61 +51,57 @@ func (e *expiry) lacks(k *collectors.KPI, s TimeRange, window, visits time.Durat
 	case collectors.EarlierChats:
 		s.From = s.From.Add(-e.recontactWindow)
 	default:
-		if !k.Windowed() {
+		if !isRolling(k) {
 			return false
 		}
 	}
 	return s.From.Before(e.oldest)
 }
 
-// dataStart returns the time at which the data starts, as text.
-func (r *Report) dataStart() string {
-	return r.result.Coverage[0].From.In(r.Period.From.Location()).Format(momentLayout)
-}
+// oldestEvent returns the time before which events have expired, as text.
+func (r *Report) oldestEvent() string { return r.moment(r.result.expired.oldest) }
 
 // expiredEvents returns the expired events as a signal that a KPI lacks.
 func (r *Report) expiredEvents() *collectors.Signal {
-	return &collectors.Signal{Name: "events before " + r.dataStart()}
+	return &collectors.Signal{Name: "events before " + r.oldestEvent()}
 }
 
 // explainShortHistory adds to the description of a KPI that it knows only some of the earlier visits.
 func (m *builder) explainShortHistory(k *collectors.KPI, rows []Row) {
 	if e := m.result.expired; len(rows) > 0 && e.isPartial(k, m.spans[0], m.window) && !e.isWrong(k, m.spans[len(m.spans)-1], m.window) &&
 		k.Lookback == collectors.EarlierVisits {
-		rows[0].description = strings.TrimSpace(rows[0].description + " Visits before " + m.dataStart() + " are not known.")
+		rows[0].description = strings.TrimSpace(rows[0].description + " Visits before " + m.oldestEvent() + " are not known.")
 	}
 }
 
-// HistoryNote returns a note if the report lacks history that it needs, and "" otherwise. The note says
-// how to get more history. CSV and JSON have no place for it, so the caller must show it.
-func (r *Report) HistoryNote() string {
-	a := r.result
-	if a.file != nil || len(a.Coverage) == 0 {
+// expiryNote says how expired events affect the report, and how to get more history. It returns "" if they have no effect.
+func (r *Report) expiryNote() string {
+	e := r.result.expired
+	if e == nil {
 		return ""
 	}
-	start, consequence := a.Coverage[0].From, ""
-	if start.Sub(r.Period.From) > r.Period.tolerance() || a.expired != nil && start.After(r.Period.From) {
-		consequence = "The report covers only the part of the period after that time."
-	}
-	switch {
-	case a.expired == nil && consequence == "":
-		return ""
-	case a.Estimated:
-		return "Prometheus has no data before " + r.dataStart() + ". " + consequence
-	case a.expired == nil:
-		return "The stream starts on " + r.dataStart() + ". " + consequence
+	var consequences []string
+	if e.filled == nil && e.oldest.After(r.Period.From) {
+		consequences = append(consequences, partialPeriod)
 	}
 	switch {
 	case r.omitsExpired():
-		consequence += " The report omits the KPIs that depend on those events, such as new and returning users."
-	case a.expired.isPartial(&collectors.FirstTimeUsers, r.Period.Previous(r.Period.TimeRange), 0):
-		consequence += " Users whose last visit was earlier count as new, so new and returning users are not compared with the " +
-			"previous period."
-	case consequence == "":
+		consequences = append(consequences, "The report omits the KPIs that depend on those events, such as new and returning users.")
+	case e.isPartial(&collectors.FirstTimeUsers, r.Period.Previous(r.Period.TimeRange), 0):
+		consequences = append(consequences,
+			"Users whose last visit was earlier count as new, so new and returning users are not compared with the previous period.")
+	case e.isPartial(&collectors.FirstTimeUsers, r.Period.TimeRange, 0):
+		consequences = append(consequences, "Users whose last visit was earlier count as new.")
+	case consequences == nil:
 		return ""
 	}
-	return "Events before " + r.dataStart() + " have expired from the stream. " + strings.TrimSpace(consequence) + " To get more history, " +
-		"raise the stream's max_age (--nats.create-max-age for a new stream), or read it from Prometheus with --prometheus.url."
+	if e.filled != nil {
+		return "Events before " + r.oldestEvent() + " had expired from the stream when the exporter counted the days up to " +
+			r.moment(e.filled.To) + ". " + strings.Join(consequences, " ")
+	}
+	return "Events before " + r.oldestEvent() + " have expired from the stream. " + strings.Join(consequences, " ") + " To get more " +
+		"history, read the exporter's own history with --storage.path, raise the stream's max_age (--nats.create-max-age for a new " +
+		"stream), or read it from Prometheus with --prometheus.url."
 }
 
 // omitsExpired reports whether any row has no value because events have expired.

@@ -1,12 +1,6 @@
 package report
 
-import (
-	"time"
-
-	"github.com/prometheus/common/model"
-
-	"github.com/bot-exporter/bot-exporter/collectors"
-)
+import "time"
 
 // PeriodOf returns the whole days in the given time zone that contain the times from first to last.
 func PeriodOf(first, last time.Time, zone *time.Location) Period {
@@ -15,29 +9,7 @@ func PeriodOf(first, last time.Time, zone *time.Location) Period {
 }
 
 // startsWithFile reports whether the events come from a file that has none before the period. Such a
-// report has nothing to compare with, and all of its users are first-time users.
+// report has nothing to compare with.
 func (r *Report) startsWithFile() bool {
 	return r.result.file != nil && !r.result.Coverage[0].From.Before(r.Period.From)
-}
-
-// countAllUsers presents the first-time users as the main user count if no events precede the period.
-// They are then all users of the period, whereas the unique users cover only a rolling window.
-func (m *builder) countAllUsers(k *collectors.KPI, row *Row) {
-	if !m.startsWithFile() || m.groupStep != "" {
-		return
-	}
-	switch k.Name {
-	case collectors.UniqueUsers.Name:
-		row.primary = false
-	case collectors.FirstTimeUsers.Name:
-		row.KPI, row.primary = "Users in the period", true
-		row.description = "Number of different users in the whole period. The input has no earlier events, so each of them " +
-			"is also a first-time user."
-		if m.ChartSpans != nil {
-			row.description += " The chart shows when they first appeared."
-		}
-		if retention := m.result.file.retention; m.result.Coverage[0].Length() > retention {
-			row.description += " A user who returns after more than " + model.Duration(retention).String() + " is counted again."
-		}
-	}
 }

@@ -18,6 +18,20 @@ func (f Pair) matches(p Pair) bool {
 	return (f.Bot == "" || f.Bot == p.Bot) && (f.Channel == "" || f.Channel == p.Channel)
 }
 
+// pairsOf returns the bots and channels that the families have series for.
+func pairsOf(families []metric.Family) (pairs []Pair) {
+	for _, f := range families {
+		if f.Def() != collectors.Fallbacks { // like any metric without further labels, it has one series for each bot and channel
+			continue
+		}
+		for i := range f.Len() {
+			labels := f.Labels(nil, i)
+			pairs = append(pairs, Pair{labels[0], labels[1]})
+		}
+	}
+	return pairs
+}
+
 // botsAndChannels returns the different bots and the different channels of the pairs, sorted.
 func botsAndChannels(pairs []Pair) (bots, channels []string) {
 	for _, p := range pairs {

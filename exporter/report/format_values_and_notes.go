@@ -86,7 +86,7 @@ const maxListItems = 10
 func (s TimeRange) displayName() string {
 	const day = "2 January 2006"
 	from, to := s.From, s.To
-	if !from.Equal(startOf(from, Day)) || !to.Equal(startOf(to, Day)) {
+	if !s.wholeDays() {
 		return from.Format(day+", 15:04") + " to " + to.Format(day+", 15:04")
 	}
 	switch to = startOfDate(to, 0, -1); {
@@ -139,11 +139,16 @@ func (r *Report) title() string {
 
 const momentLayout = "2 January 2006, 15:04"
 
+// moment formats a time in the report's time zone.
+func (r *Report) moment(t time.Time) string {
+	return t.In(r.Period.From.Location()).Format(momentLayout)
+}
+
 // comparisonNote names the previous period, or explains why there are no previous values.
 func (r *Report) comparisonNote() string {
 	if r.startsWithFile() && r.result.file.chatLog {
-		zone, log := r.Period.From.Location(), r.result.Coverage[0]
-		return "The chat log runs from " + log.From.In(zone).Format(momentLayout) + " to " + log.To.In(zone).Format(momentLayout) + "."
+		log := r.result.Coverage[0]
+		return "The chat log runs from " + r.moment(log.From) + " to " + r.moment(log.To) + "."
 	}
 	if gap, ok := r.comparisonGap(); ok {
 		return "The report has no comparison with the previous period, because " + r.describeGap(gap) + "."
@@ -157,21 +162,22 @@ func (r *Report) comparisonNote() string {
 
 // describeGap returns a phrase that describes a gap in the data.
 func (r *Report) describeGap(gap TimeRange) string {
-	moment := func(t time.Time) string { return t.In(r.Period.From.Location()).Format(momentLayout) }
 	text := "there are no events "
 	if r.result.Estimated {
 		text = "Prometheus has no data "
+	} else if r.result.fromHistory {
+		text = "the exporter has no data "
 	}
 	if first := r.result.First; gap.From.IsZero() && first.After(time.Time{}) && first.Before(gap.To) {
 		gap.To = first
 	}
 	switch {
 	case gap.From.IsZero():
-		return text + "before " + moment(gap.To)
+		return text + "before " + r.moment(gap.To)
 	case gap.To.IsZero():
-		return text + "after " + moment(gap.From)
+		return text + "after " + r.moment(gap.From)
 	default:
-		return text + "from " + moment(gap.From) + " to " + moment(gap.To)
+		return text + "from " + r.moment(gap.From) + " to " + r.moment(gap.To)
 	}
 }
 
@@ -179,6 +185,12 @@ func (r *Report) describeGap(gap TimeRange) string {
 func (r *Report) notes() (list []string) {
 	if r.result.Estimated {
 		list = append(list, "The values are estimates from Prometheus, so small counts can be slightly off.")
+	}
+	if r.rounded {
+		list = append(list, "The period was rounded to the nearest quarter of an hour, which is the resolution of the exporter's history.")
+	}
+	if note := r.userNote(); note != "" {
+		list = append(list, note)
 	}
 	reported, _ := r.comparisonGap()
 	for _, gap := range r.gaps {

@@ -25,18 +25,19 @@ type Report struct {
 
 	Why WhyCommand // set by the caller of Make, if the page should suggest commands
 
-	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
-	chartStep     Step
-	result        *Result
-	truncated     bool        // the period was shortened because the data ends early
-	gaps          []TimeRange // gaps in the data that left some rows without a previous value
-	value         ChatValue
-	recontact     time.Duration // see Options.RecontactWindow
-	filter        Pair
-	emptyModules  []emptyModule
-	breakdownRows []Row // the values of the breakdowns, which CSV and JSON append to Rows
-	bots          []string
-	perBot        []kpiByBot // data for the summary page; nil if the source does not provide it
+	catalog      []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
+	chartStep    Step
+	result       *Result
+	truncated    bool        // the period was shortened because the data ends early
+	gaps         []TimeRange // gaps in the data that left some rows without a previous value
+	value        ChatValue
+	recontact    time.Duration // see Options.RecontactWindow
+	filter       Pair
+	emptyModules []emptyModule
+	exportedRows []Row // the rows of CSV and JSON; see addModules
+	rounded      bool  // the period was rounded to the resolution of the source
+	bots         []string
+	perBot       []kpiByBot // data for the summary page; nil if the source does not provide it
 }
 
 // Make builds a report of all modules that have KPIs, in catalog order. If the data ends before the
@@ -47,28 +48,10 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 		return nil, fmt.Errorf("cannot group the period %s by %s, because it has more than %d %[2]ss; choose a shorter period",
 			o.Period.TimeRange, o.By[i], maxRowSpans)
 	}
-	catalog := o.catalog()
-	m := builder{Report: &Report{Sheet: Sheet{By: o.By, Compared: true}, catalog: catalog, value: o.Value}}
-	m.recontact = cmp.Or(o.RecontactWindow, collectors.Defaults().Session.RecontactWindow)
-	perBot, summary := builder{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}}, summaryKPIs(catalog, o.Value)
-	tables := builder{Report: &Report{}}
-	var columns []*collectors.Module
-	if o.Detailed {
-		columns = unlistedColumns(catalog)
-	}
+	p := newPlan(o)
+	m := &p.main
 	for {
-		m.buildQuery(o, slices.Concat(catalog, columns))
-		ungrouped := o
-		ungrouped.By = nil
-		tables.buildTableQuery(ungrouped, catalog)
-		m.query.Tables = &tables.query
-		if o.Detailed {
-			m.query.Releases = releaseCount(catalog)
-		}
-		ungrouped.By = perBot.By
-		perBot.buildQuery(ungrouped, []*collectors.Module{summary})
-		perBot.query.BadlyRated = o.Value.Amount > 0
-		m.query.Summary = &perBot.query
+		p.build(Offer{})
 		var err error
 		if m.result, err = source.Read(ctx, &m.query); err != nil {
 			return nil, err
@@ -77,30 +60,77 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 		if !early {
 			break
 		}
-		o.Period.To, m.truncated = end.In(o.Period.To.Location()), true
+		p.options.Period.To, m.truncated = end.In(o.Period.To.Location()), true
 	}
-	if err := m.result.checkCoverage(o.Period.TimeRange); err != nil {
+	if err := m.result.checkCoverage(m.Period.TimeRange); err != nil {
 		return nil, err
 	}
 	if err := m.filter.check(m.result.Pairs); err != nil {
 		return nil, err
 	}
-	if perBot.result = m.result.Summary; perBot.result != nil {
-		m.perBot, m.bots = perBot.botRows(), perBot.groups
+	if p.perBot.result = m.result.Summary; p.perBot.result != nil {
+		m.perBot, m.bots = p.perBot.botRows(), p.perBot.groups
 	}
 	if !o.Detailed {
 		m.result.firing = nil // only detailed reports show when each alert started
 	}
-	m.addModules(catalog, columns)
-	if tables.result = m.result.Tables; tables.result != nil {
-		m.Tables, m.Heatmap = tables.tables(catalog)
+	m.addModules(m.catalog, p.columns, p.periodUsers)
+	if p.tables.result = m.result.Tables; p.tables.result != nil {
+		m.Tables, m.Heatmap = p.tables.tables(p.shown)
 	}
 	m.Bots, m.Channels = botsAndChannels(m.result.Pairs)
 	m.Releases = m.releases()
-	if note := m.HistoryNote(); note != "" {
-		m.result.Warnings = append([]string{note}, m.result.Warnings...)
-	}
+	m.result.Warnings = append(m.dataWarnings(), m.result.Warnings...)
 	return m.Report, nil
+}
+
+// plan holds the queries of a report.
+type plan struct {
+	options              Options
+	main, perBot, tables builder
+
+	columns     []*collectors.Module // the KPIs that only breakdowns have
+	periodUsers []*collectors.Module // the KPIs that count the users of each span; nil if the source cannot count them
+	shown       []*collectors.Module // the catalog, with those KPIs in place of the KPIs with rolling windows
+}
+
+func newPlan(o Options) *plan {
+	p := &plan{
+		options: o,
+		main:    builder{Report: &Report{Sheet: Sheet{By: o.By, Compared: true}, catalog: o.catalog(), value: o.Value}},
+		perBot:  builder{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}},
+		tables:  builder{Report: &Report{}},
+	}
+	p.main.recontact = cmp.Or(o.RecontactWindow, collectors.Defaults().Session.RecontactWindow)
+	if o.Detailed {
+		p.columns = unlistedColumns(p.main.catalog)
+	}
+	return p
+}
+
+// build sets the queries for a source with the given offer.
+func (p *plan) build(offer Offer) {
+	o, m := p.options, &p.main
+	o.Period = o.Period.suitedTo(offer)
+	m.rounded = !o.Period.From.Equal(p.options.Period.From) || !o.Period.To.Equal(p.options.Period.To)
+	if offer.Resolution != 0 && o.ChartStep == fiveMinutes {
+		o.ChartStep = hour
+	}
+	p.shown, p.periodUsers = m.catalog, nil
+	if offer.CountsUsers != nil && isMidnight(o.Period.From) && offer.CountsUsers(o.Period.TimeRange) {
+		p.shown = withPeriodUsers(m.catalog)
+		p.periodUsers = onlyPeriodUsers(withPeriodUsers(slices.Concat(m.catalog, p.columns)))
+	}
+	m.buildQuery(o, slices.Concat(m.catalog, p.columns, p.periodUsers))
+	if o.Detailed {
+		m.query.Releases = releaseCount(m.catalog)
+	}
+	o.By = nil
+	p.tables.buildTableQuery(o, p.shown)
+	o.By = p.perBot.By
+	p.perBot.buildQuery(o, []*collectors.Module{summaryKPIs(p.shown, o.Value)})
+	p.perBot.query.BadlyRated = o.Value.Amount > 0
+	m.query.Tables, m.query.Summary, m.query.adapt = &p.tables.query, &p.perBot.query, p.build
 }
 
 type builder struct {

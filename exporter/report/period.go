@@ -13,6 +13,10 @@ import (
 type Period struct {
 	TimeRange
 	requested TimeRange // the range as requested, which may extend into the future
+
+	endsNow, startMoves bool          // the period ends at the current time, and its start depends on that time
+	afterPrevious       bool          // the previous period ends where this period starts, even if it has other weekdays
+	resolution          time.Duration // the ends of the previous period are rounded to this time; see roundedTo
 }
 
 // TimeRange is a time interval that includes From and excludes To.
@@ -34,6 +38,27 @@ func (s TimeRange) since(t time.Time) TimeRange {
 	}
 	return s
 }
+
+// overlap returns the part of s that lies within other. The result is empty if there is none.
+func (s TimeRange) overlap(other TimeRange) TimeRange {
+	if end := other.To.In(s.To.Location()); end.Before(s.To) {
+		s.To = end
+	}
+	return s.since(other.From)
+}
+
+// totalLength returns the sum of the lengths of the ranges.
+func totalLength(list []TimeRange) (total time.Duration) {
+	for _, s := range list {
+		total += s.Length()
+	}
+	return total
+}
+
+func isMidnight(t time.Time) bool { return t.Equal(startOf(t, Day)) }
+
+// wholeDays reports whether s starts and ends at midnight.
+func (s TimeRange) wholeDays() bool { return isMidnight(s.From) && isMidnight(s.To) }
 
 func (s TimeRange) String() string {
 	const layout = "2006-01-02 15:04"
@@ -100,6 +125,8 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	if p.To.After(now) {
 		p.To = now
 	}
+	later, _ := parseSpan(from, now.Add(time.Second))
+	p.endsNow, p.startMoves = p.To.Equal(now), !later.From.Equal(first.From)
 	switch {
 	case !p.From.Before(now):
 		return p, fmt.Errorf("--from=%s is in the future", from)
@@ -151,47 +178,6 @@ func (p Period) chartSpans(by Step) ([]TimeRange, Step) {
 		by = steps[i+1]
 	}
 	return p.Split(by), by
-}
-
-// Previous returns the time range that s is compared with, where s is the period or a part of it.
-// If the period consists of whole months, s is shifted back by that many months. Otherwise, it is
-// shifted back by the period's length. If s is a day or week with dates that the earlier month
-// lacks, such as the 31st, the result is empty.
-func (p Period) Previous(s TimeRange) TimeRange {
-	b := TimeRange{p.shiftBack(s.From), p.shiftBack(s.To)}
-	isMonthStart := func(t time.Time) bool { return t.Equal(startOf(t, Month)) }
-	if !p.wholeMonths() || s.From.Equal(p.From) && s.To.Equal(p.To) || isMonthStart(s.From) && isMonthStart(s.To) {
-		return b
-	}
-	last := startOf(s.To, Day)
-	b.To = startOfDate(b.From, 0, daysBetween(s.From, last)).Add(s.To.Sub(last))
-	if b.From.Day() != s.From.Day() || b.To.After(p.From) {
-		return TimeRange{b.From, b.From}
-	}
-	return b
-}
-
-// wholeMonths reports whether the period consists of whole months.
-func (p Period) wholeMonths() bool {
-	return p.requested.From.Equal(startOf(p.requested.From, Month)) && p.requested.To.Equal(startOf(p.requested.To, Month))
-}
-
-func (p Period) shiftBack(t time.Time) time.Time {
-	from, to := p.requested.From, p.requested.To
-	if !from.Equal(startOf(from, Day)) || !to.Equal(startOf(to, Day)) {
-		return t.Add(-to.Sub(from))
-	}
-	today := startOf(t, Day)
-	if !p.wholeMonths() {
-		return startOfDate(today, 0, -daysBetween(from, to)).Add(t.Sub(today))
-	}
-	months := 12*(to.Year()-from.Year()) + int(to.Month()-from.Month())
-	first := startOfDate(startOf(t, Month), -months, 0)
-	end := startOfNext(first, Month)
-	if day := startOfDate(first, 0, t.Day()-1).Add(t.Sub(today)); day.Before(end) {
-		return day
-	}
-	return end
 }
 
 // daysBetween returns the number of calendar days between two dates.

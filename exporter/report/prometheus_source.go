@@ -52,6 +52,7 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 		}
 		return nil, err
 	}
+	q.adaptTo(Offer{Coverage: a.Coverage})
 	if _, early := q.earlyEnd(a); early || a.checkCoverage(q.Period) != nil {
 		return a, nil
 	}

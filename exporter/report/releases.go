@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 // Release is the deployment of a new version of a bot.
@@ -14,14 +15,6 @@ type Release struct {
 	Bot string
 	At  time.Time
 }
-
-const (
-	// maxReleases limits the releases of a report, in case a bot sends the event with every chat.
-	maxReleases = 200
-	// releaseGap is the time within which further release events of a bot belong to the same release,
-	// because each replica or channel of the bot may send its own event.
-	releaseGap = 10 * time.Minute
-)
 
 // releaseCount returns the series that count releases, or an empty Count if no module has them.
 func releaseCount(catalog []*collectors.Module) (c collectors.Count) {
@@ -35,8 +28,8 @@ func releaseCount(catalog []*collectors.Module) (c collectors.Count) {
 // affects all channels of a bot.
 func (a *Result) addRelease(q *Query, bot string, at time.Time) {
 	wanted := len(q.Releases.Series) > 0 && (q.Filter.Bot == "" || q.Filter.Bot == bot) && !at.Before(q.Period.From) && at.Before(q.Period.To)
-	if wanted && len(a.Releases) < maxReleases &&
-		!slices.ContainsFunc(a.Releases, func(r Release) bool { return r.Bot == bot && at.Sub(r.At).Abs() < releaseGap }) {
+	if wanted && len(a.Releases) < history.MaxReleases &&
+		!slices.ContainsFunc(a.Releases, func(r Release) bool { return r.Bot == bot && at.Sub(r.At).Abs() < history.ReleaseGap }) {
 		a.Releases = append(a.Releases, Release{strings.Clone(bot), at.In(q.Period.From.Location())})
 	}
 }

@@ -4,11 +4,13 @@ import (
 	"context"
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 // Source provides historical KPI values.
@@ -30,10 +32,35 @@ type Query struct {
 	Tables     *Query           // a third query, for the report's tables, or nil; Read answers it in Result.Tables
 	Releases   collectors.Count // counts releases; if it is not empty, the source should set Result.Releases
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
+
+	adapt func(Offer) // see adaptTo
 }
 
-// windowSuffix returns the text that follows the name of a KPI that counts unique users.
-func (q *Query) windowSuffix() string { return " (last " + q.UserWindow + ")" }
+// Offer describes what a Source can provide.
+type Offer struct {
+	Coverage []TimeRange // as in Result
+	// Resolution is the time at whose multiples a span must start and end. It is 0 if any time will do.
+	Resolution time.Duration
+	// CountsUsers reports whether the source can count the unique users of a range that starts at midnight. It
+	// is nil if the source has only rolling windows.
+	CountsUsers func(TimeRange) bool
+}
+
+// adaptTo changes the spans and the KPIs of the query to suit a source. The source calls it as soon as it knows
+// where its data starts, because not every source can be read twice.
+func (q *Query) adaptTo(offer Offer) {
+	if q.adapt != nil {
+		q.adapt(offer)
+	}
+}
+
+// windowSuffix returns the text that follows the name of a KPI if it counts the users in a rolling window.
+func (q *Query) windowSuffix(k *collectors.KPI) string {
+	if !isRolling(k) {
+		return ""
+	}
+	return " (last " + q.UserWindow + ")"
+}
 
 // spansOf returns the time spans for which k is requested.
 func (q *Query) spansOf(k *collectors.KPI) []TimeRange {
@@ -72,8 +99,16 @@ type Result struct {
 	About, Warnings []string                // a description of the input and the warnings about it, as plain text
 	file            *fileInput              // nil unless the events come from a file
 	expired         *expiry                 // nil unless the events come from a stream that has lost its oldest events
+	fromHistory     bool                    // the source is a History, in which the data of a gap in Coverage is lost
+	stalls          history.Stalls          // the times at which events were not counted, because the NATS clock had been ahead
+	userRetention   time.Duration           // how long inactive users are remembered; 0 if unknown
 	firing          map[alertID][]TimeRange // when each of the Alerts fired
 	values          map[cell]float64
+}
+
+// ofSameInput returns a Result without values that describes the same input as a.
+func (a *Result) ofSameInput() *Result {
+	return &Result{Coverage: a.Coverage, Pairs: a.Pairs, file: a.file, expired: a.expired, fromHistory: a.fromHistory}
 }
 
 // NoDataError is the error that Make returns if the source has data, but none in the period.
@@ -108,10 +143,10 @@ func (a *Result) checkCoverage(s TimeRange) error {
 // counts as complete. It is 2% of the range's length.
 func (s TimeRange) tolerance() time.Duration { return s.Length() / 50 }
 
-// gap returns a gap in the data at the start or end of s, and reports whether there is one. It
-// ignores gaps that cut off no more than s.tolerance(). It also ignores gaps in the middle of s,
-// because counters are cumulative and the next sample includes the missed increase. A zero From or
-// To in the result means that the gap is unbounded on that side.
+// gap returns a gap in the data of s, and reports whether there is one. It ignores gaps that take no
+// more than s.tolerance(). For Prometheus, it also ignores gaps in the middle of s, because counters
+// are cumulative and the next sample includes the missed increase. A zero From or To in the result
+// means that the gap is unbounded on that side.
 func (a *Result) gap(s TimeRange) (gap TimeRange, ok bool) {
 	if a.Coverage == nil {
 		return gap, false
@@ -131,7 +166,25 @@ func (a *Result) gap(s TimeRange) (gap TimeRange, ok bool) {
 			return gap, true
 		}
 	}
+	if holes := a.holes(s); totalLength(holes) > s.tolerance() {
+		return holes[0], true
+	}
 	return TimeRange{}, false
+}
+
+// holes returns the parts of s between the start and the end of the data whose events are lost.
+func (a *Result) holes(s TimeRange) (list []TimeRange) {
+	for i := 1; i < len(a.Coverage) && a.fromHistory; i++ {
+		if hole := s.overlap(TimeRange{a.Coverage[i-1].To, a.Coverage[i].From}); hole.Length() > 0 {
+			list = append(list, hole)
+		}
+	}
+	return list
+}
+
+// hasData reports whether the data covers any part of s.
+func (a *Result) hasData(s TimeRange) bool {
+	return slices.ContainsFunc(a.Coverage, func(c TimeRange) bool { return c.From.Before(s.To) && c.To.After(s.From) })
 }
 
 // earlyEnd returns the time at which the data ends, and reports whether the report's period should

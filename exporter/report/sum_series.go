@@ -31,7 +31,7 @@ func newTerm(s collectors.Series, by []metric.Label, users string) term {
 	for _, m := range s.Where {
 		t.matchers = append(t.matchers, matcher{index(m.Label), m.Not, m.Values})
 	}
-	if s.Windowed() {
+	if s.Windowed() && !countsPeriod(s) {
 		t.matchers = append(t.matchers, matcher{index(collectors.Window), false, []string{users}})
 	}
 	return t

@@ -34,7 +34,7 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	for _, from := range catalog {
 		for i := range from.KPIs {
 			k := &from.KPIs[i]
-			if k.Primary || isTested(k) || k.Name == collectors.FirstTimeUsers.Name { // see countAllUsers
+			if k.Primary || isTested(k) {
 				m.KPIs = append(m.KPIs, *k)
 			}
 			if isTested(k) {

@@ -52,7 +52,7 @@ func (r *Report) CSV(w io.Writer) error { return r.withBreakdowns().CSV(w) }
 func (r *Report) JSON(w io.Writer) error { return r.withBreakdowns().JSON(w) }
 
 func (r *Report) withBreakdowns() *Sheet {
-	return &Sheet{By: r.By, Compared: r.Compared, Rows: slices.Concat(r.Rows, r.breakdownRows)}
+	return &Sheet{By: r.By, Compared: r.Compared, Rows: r.exportedRows}
 }
 
 // unlistedColumns returns, for each module, the KPIs that only its breakdowns have.
@@ -154,10 +154,7 @@ func (m *builder) grid(b *collectors.Breakdown, firstKPI int, groups [][]string)
 		if c.KPI.Unit == collectors.UnitCount && !c.Optional {
 			absent = 0
 		}
-		heading := c.Heading
-		if c.KPI.Windowed() {
-			heading += m.query.windowSuffix()
-		}
+		heading := c.Heading + m.query.windowSuffix(&c.KPI)
 		for _, suffix := range furtherLabelValues(groups[i], n, len(c.KPI.GroupBy)) {
 			g.columns = append(g.columns, gridColumn{heading + strings.Join(splitLabels(suffix, 1), " "), c.KPI.Unit})
 			for r := range g.rows {

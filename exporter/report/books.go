@@ -1,0 +1,67 @@
+package report
+
+import (
+	"cmp"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// BadlyRated counts the contained and resolved chats of one time span that their users rated badly.
+type BadlyRated struct {
+	Closed   float64 // chats that closed in the time span, even if the rating arrived later
+	CameBack float64 // chats whose repeat contact was counted in the time span, even if they closed earlier
+}
+
+// books answers a query and the queries that it contains while a source moves forward in time. Replays and
+// the history share it, so that they give the same values.
+type books struct {
+	q          *Query
+	ledgers    []*ledger // for the query, its Summary and its Tables
+	users      *userCounter
+	badlyRated []BadlyRated // for each span of the summary that is not for charts; nil unless it is requested
+}
+
+func newBooks(families []metric.Family, q *Query, clock func() int64) *books {
+	b := &books{q: q, users: newUserCounter()}
+	for _, query := range []*Query{q, q.Summary, cmp.Or(q.Tables, &Query{})} {
+		l := newLedger(families, query)
+		l.clock = clock
+		b.ledgers = append(b.ledgers, l)
+		b.users.addSpans(query)
+	}
+	if q.Summary.BadlyRated {
+		b.badlyRated = make([]BadlyRated, len(q.Summary.tableSpans()))
+	}
+	return b
+}
+
+// snapshotUntil takes the snapshots that are due before the given time.
+func (b *books) snapshotUntil(next int64) {
+	for _, l := range b.ledgers {
+		l.snapshotUntil(next)
+	}
+}
+
+// addBadlyRated applies a [session.BadRating].
+func (b *books) addBadlyRated(p Pair, cameBack bool, at, chats int64) {
+	for i := range b.badlyRated {
+		span := b.q.Summary.Spans[i]
+		switch {
+		case at <= boundaryAt(span.From) || at > boundaryAt(span.To) || !b.q.Filter.matches(p):
+		case cameBack:
+			b.badlyRated[i].CameBack += float64(chats)
+		default:
+			b.badlyRated[i].Closed += float64(chats)
+		}
+	}
+}
+
+// evaluate stores all values in a Result that already describes its input. All snapshots must have been taken.
+func (b *books) evaluate(result *Result) {
+	result.Summary, result.Tables = result.ofSameInput(), result.ofSameInput()
+	result.Summary.BadlyRated = b.badlyRated
+	for i, to := range []*Result{result, result.Summary, result.Tables} {
+		b.ledgers[i].evaluateAll(to)
+		b.users.evaluate(b.ledgers[i].q, to)
+	}
+}

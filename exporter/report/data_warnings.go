@@ -1,0 +1,119 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
+
+const partialPeriod = "The report covers only the part of the period after that time."
+
+// HistoryNote returns a note if the report lacks data that it needs, and "" otherwise. CSV and JSON have no
+// place for text, so the caller must show it.
+func (r *Report) HistoryNote() string {
+	return strings.Join(nonEmpty(append([]string{r.lateStartNote()}, r.dataWarnings()...)), " ")
+}
+
+// dataWarnings returns the parts of HistoryNote that comparisonNote does not imply.
+func (r *Report) dataWarnings() []string {
+	return nonEmpty([]string{r.expiryNote(), r.holesNote(), r.stallNote()})
+}
+
+func nonEmpty(texts []string) []string {
+	return slices.DeleteFunc(texts, func(text string) bool { return text == "" })
+}
+
+// lateStart returns the part of the period before the data starts, unless that part is negligible. A file has no
+// such part, because it is all that there is to know.
+func (r *Report) lateStart() TimeRange {
+	if r.result.file != nil || len(r.result.Coverage) == 0 {
+		return TimeRange{}
+	}
+	missing := r.Period.overlap(TimeRange{r.Period.From, r.result.Coverage[0].From})
+	if missing.Length() <= r.Period.tolerance() {
+		return TimeRange{}
+	}
+	return missing
+}
+
+func (r *Report) lateStartNote() string {
+	a := r.result
+	switch missing := r.lateStart(); {
+	case missing.Length() == 0 || a.expired != nil && a.expired.filled == nil: // see expiryNote
+		return ""
+	case a.Estimated:
+		return "Prometheus has no data before " + r.moment(missing.To) + ". " + partialPeriod
+	case a.fromHistory:
+		return "The exporter's history starts on " + r.moment(missing.To) + ". " + partialPeriod
+	default:
+		return "The stream starts on " + r.moment(missing.To) + ". " + partialPeriod
+	}
+}
+
+func (r *Report) holesNote() string {
+	holes := slices.Concat(r.result.holes(r.Period.Previous(r.Period.TimeRange)), r.result.holes(r.Period.TimeRange))
+	if holes == nil {
+		return ""
+	}
+	return "The data " + r.describeRanges(holes) + " is missing, so the totals for that time are too low."
+}
+
+// stalls returns the parts of s whose counts are wrong, because the NATS clock had been ahead. The time at which a stall
+// ends is among them, because it gets all the events of the stall.
+func (r *Report) stalls(s TimeRange) (list []TimeRange) {
+	for _, stall := range r.result.stalls {
+		if stall.Overlaps(s.streamTime()) {
+			list = append(list, TimeRange{time.Unix(0, stall.From), time.Unix(0, stall.To)})
+		}
+	}
+	return list
+}
+
+func (r *Report) stallNote() string {
+	stalls := r.stalls(TimeRange{r.Period.Previous(r.Period.TimeRange).From, r.Period.To})
+	if stalls == nil {
+		return ""
+	}
+	return "The exporter's clock is stalled " + r.describeRanges(stalls) + ", because the clock of the NATS server was ahead and has " +
+		"been set back. The events of that time are counted at its end, so the report can show a false drop or rise."
+}
+
+// describeRanges names the first few time ranges, and says how many others there are.
+func (r *Report) describeRanges(list []TimeRange) string {
+	const maxNamed = 3
+	var texts []string
+	for _, s := range list[:min(len(list), maxNamed)] {
+		texts = append(texts, "from "+r.moment(s.From)+" to "+r.moment(s.To))
+	}
+	if len(list) > maxNamed {
+		texts = append(texts, fmt.Sprintf("%d more", len(list)-maxNamed))
+	}
+	return joinWords(texts, "and")
+}
+
+// dataWarningRows returns the rows with which CSV and JSON say that the data of the period is incomplete.
+func (m *builder) dataWarningRows() (rows []Row) {
+	add := func(name string, ranges []TimeRange) {
+		if ranges == nil {
+			return
+		}
+		group := m.groupColumns(m.Period.TimeRange, make([]string, len(m.query.By)))
+		rows = append(rows, Row{Module: "Warnings", KPI: name, Unit: collectors.UnitSeconds, Group: group,
+			Value: totalLength(ranges).Seconds(), Previous: math.NaN()})
+	}
+	missing := m.result.holes(m.Period.TimeRange)
+	if start := m.lateStart(); start.Length() > 0 {
+		missing = append(missing, start)
+	}
+	add("Time with missing data", missing)
+	stalls := m.stalls(m.Period.TimeRange)
+	for i := range stalls {
+		stalls[i] = m.Period.overlap(stalls[i])
+	}
+	add("Time with a stalled clock", stalls)
+	return rows
+}

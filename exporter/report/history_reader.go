@@ -1,0 +1,195 @@
+package report
+
+import (
+	"cmp"
+	"fmt"
+	"maps"
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+)
+
+// historyReader adds up the files of a history, oldest first.
+type historyReader struct {
+	*History
+	q        *Query
+	result   *Result
+	books    *books
+	rejected *ledger
+	decoder  history.Decoder
+	end      int64 // the end of the last file
+
+	families []metric.Family
+	byMetric map[string]*storedFamily
+	byName   map[string]storedSeries
+	names    []string       // the series of the last file, which the next file often repeats
+	series   []storedSeries // for each element of names
+}
+
+type storedSeries struct {
+	value   *history.Value
+	isLevel bool
+}
+
+func newHistoryReader(h *History, q *Query) *historyReader {
+	r := &historyReader{History: h, q: q, byMetric: map[string]*storedFamily{}, byName: map[string]storedSeries{}}
+	r.result = &Result{fromHistory: true, userRetention: h.Settings.Retention, Warnings: slices.Clone(h.Warnings)}
+	for _, module := range collectors.Catalog() {
+		for _, def := range module.Defs {
+			r.byMetric[def.Name] = &storedFamily{def: def}
+			r.families = append(r.families, r.byMetric[def.Name].typed())
+		}
+	}
+	noClock := func() int64 { return 0 }
+	r.books = newBooks(r.families, q, noClock)
+	r.books.users.dropSpans(func(s TimeRange) bool { return !h.countsUsers(s) })
+	rejected := collectors.Number("", "", collectors.All(collectors.EventsRejected))
+	r.rejected = newLedger(r.families, &Query{KPIs: []collectors.KPI{rejected}, Spans: []TimeRange{q.Period}})
+	r.rejected.clock = noClock
+	return r
+}
+
+// advance takes the snapshots that are due up to and including the given time.
+func (r *historyReader) advance(to int64) {
+	r.books.snapshotUntil(to + 1)
+	r.rejected.snapshotUntil(to + 1)
+}
+
+// readFile adds a file, and reports whether it is intact.
+func (r *historyReader) readFile(f history.File) bool {
+	boundaries := r.books.ledgers[0].boundaries // the other queries have no further boundaries
+	next, _ := slices.BinarySearch(boundaries, f.From+1)
+	withSteps := next < len(boundaries) && boundaries[next] < f.To || f.From < r.end
+	day, err := r.decoder.Decode(f, withSteps)
+	if err != nil {
+		r.result.Warnings = append(r.result.Warnings, "The history file "+f.Name()+" cannot be read. For the reason, run bot-exporter "+
+			"checkpoint verify.")
+		if r.OnDamage != nil {
+			r.OnDamage(f.Label, err)
+		}
+		return false
+	}
+	r.advance(f.From)
+	r.findSeries(day.Series)
+	if f.From < r.end {
+		r.dropOverlap(day)
+	}
+	r.addChanges(day.Changes, withSteps)
+	r.addVisitsAndRatings(day)
+	r.addNotes(day)
+	r.end = f.To
+	return true
+}
+
+// findSeries sets r.series for a new file, in which the levels start from 0.
+func (r *historyReader) findSeries(names []string) {
+	if !slices.Equal(names, r.names) {
+		r.names, r.series = names, r.series[:0]
+		for _, name := range names {
+			r.series = append(r.series, r.seriesNamed(name))
+		}
+	}
+	for _, s := range r.series {
+		if s.isLevel {
+			*s.value = history.Value{}
+		}
+	}
+}
+
+func (r *historyReader) seriesNamed(name string) storedSeries {
+	s, ok := r.byName[name]
+	if ok {
+		return s
+	}
+	metricName, labels := history.SplitSeries(name)
+	if f := r.byMetric[metricName]; f != nil && len(labels) == len(f.def.Labels) {
+		s = storedSeries{f.add(labels), history.IsLevel(f.def)}
+	} else { // another release has recorded a metric that this release lacks
+		s.value = new(history.Value)
+	}
+	r.byName[name] = s
+	return s
+}
+
+// dropOverlap removes the steps of a day that the file before it has already counted.
+func (r *historyReader) dropOverlap(day *history.Day) {
+	isCounted := func(p history.Point) bool { return p.Step.Start() < r.end }
+	day.Visits = slices.DeleteFunc(day.Visits, isCounted)
+	day.BadRatings = slices.DeleteFunc(day.BadRatings, isCounted)
+	day.Changes = slices.DeleteFunc(day.Changes, func(p history.Point) bool {
+		series, _ := p.Series()
+		return isCounted(p) && !r.series[series].isLevel
+	})
+}
+
+func (r *historyReader) addChanges(changes []history.Point, withSteps bool) {
+	if withSteps {
+		slices.SortFunc(changes, func(a, b history.Point) int { return cmp.Compare(a.Step, b.Step) })
+	}
+	for i, p := range changes {
+		if withSteps && (i == 0 || p.Step != changes[i-1].Step) {
+			r.advance(p.Step.Start())
+		}
+		series, field := p.Series()
+		r.series[series].value[field] += p.N
+	}
+}
+
+func (r *historyReader) addVisitsAndRatings(day *history.Day) {
+	groups := make([]int, len(day.Groups))
+	for i, g := range day.Groups {
+		groups[i] = r.books.users.indexOf(g)
+	}
+	for _, p := range day.Visits {
+		group, date, previous := day.Visit(p)
+		r.books.users.add(groups[group], date, previous, p.Step.Start()+1, p.N)
+	}
+	for _, p := range day.BadRatings {
+		group, cameBack, at := day.BadRating(p)
+		r.books.addBadlyRated(Pair{day.Groups[group].Bot, day.Groups[group].Channel}, cameBack, at.Start()+1, p.N)
+	}
+}
+
+// addNotes adds what the report says about a day, apart from its numbers.
+func (r *historyReader) addNotes(day *history.Day) {
+	a := r.result
+	for _, release := range day.Releases {
+		a.addRelease(r.q, release.Bot, time.Unix(0, release.At))
+	}
+	a.stalls = append(a.stalls, day.Stalls...)
+	if day.KnownSince == 0 || day.From >= boundaryAt(r.q.Period.To) {
+		return
+	}
+	if a.expired == nil {
+		a.expired = newExpiry(time.Unix(0, day.KnownSince), &r.Settings)
+		a.expired.filled = &TimeRange{From: time.Unix(0, day.From)}
+	}
+	a.expired.filled.To = time.Unix(0, day.To)
+}
+
+// finish returns the result, whose coverage must be set.
+func (r *historyReader) finish() *Result {
+	a := r.result
+	for _, l := range append(r.books.ledgers, r.rejected) {
+		l.snapshots = append(l.snapshots, l.remainingSnapshots()...)
+	}
+	a.Pairs = pairsOf(r.families)
+	r.books.evaluate(a)
+	for i, result := range []*Result{a, a.Summary, a.Tables} { // a span in a gap has no values, rather than 0
+		var inGap []bool
+		for _, s := range r.books.ledgers[i].q.Spans {
+			inGap = append(inGap, !a.hasData(s))
+		}
+		maps.DeleteFunc(result.values, func(c cell, _ float64) bool { return inGap[c.span] })
+	}
+	var rejected Result
+	r.rejected.evaluateAll(&rejected)
+	if n := rejected.values[cell{}]; n > 0 {
+		a.Warnings = append(a.Warnings, fmt.Sprintf("Rejected events are missing from the report (%s in this period). The exporter's "+
+			"status page shows why they were rejected.", formatInteger(n)))
+	}
+	return a
+}

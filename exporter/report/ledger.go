@@ -1,0 +1,197 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// ledger computes KPIs for time spans while events are replayed. It takes a snapshot of the metrics
+// at the start and end of each span, and derives the KPIs from those snapshots.
+type ledger struct {
+	clock func() int64 // returns the time that the replay has reached, in Unix nanoseconds
+	q     *Query
+	terms []term
+	// parts holds two lists for each KPI: the operands of its numerator and the operands of its
+	// denominator. Each operand is an index into terms.
+	parts          [][2][]int
+	aggregators    []*aggregator
+	boundaries     []int64    // start and end times of the spans in Unix nanoseconds, sorted
+	listBoundaries []int64    // the boundaries at which the KPIs that are lists are read too, sorted
+	snapshots      []snapshot // one snapshot for each element of boundaries that the replay has passed
+	// startsIncluded makes an event at the exact start of a span count in that span. Otherwise, it
+	// counts in the preceding span, as a sample does in Prometheus. Chat logs need this, because their
+	// times are often rounded to the minute or hour.
+	startsIncluded bool
+}
+
+// snapshot holds metric values at one moment. It has one map for each operand of a KPI formula (see
+// ledger.terms), keyed by label values such as the bot. The map is nil if the operand is not
+// needed at that moment.
+type snapshot []map[string]float64
+
+func newLedger(families []metric.Family, q *Query) *ledger {
+	l := &ledger{q: q, parts: make([][2][]int, len(q.KPIs))}
+	for i := range q.KPIs {
+		k := &q.KPIs[i]
+		for side, c := range []collectors.Count{k.Numerator, k.Denominator} {
+			for _, s := range c.Series {
+				l.parts[i][side] = append(l.parts[i][side], len(l.terms))
+				t := newTerm(s, q.labels(k), q.UserWindow)
+				t.isList = !hasChartValues(k)
+				l.terms = append(l.terms, t)
+			}
+		}
+	}
+	for _, f := range families {
+		t := &aggregator{family: f}
+		for i := range l.terms {
+			if l.terms[i].series.Metric == f.Def() {
+				t.terms = append(t.terms, i)
+			}
+		}
+		if t.terms != nil {
+			l.aggregators = append(l.aggregators, t)
+		}
+	}
+	l.boundaries, l.listBoundaries = boundariesOf(q.Spans), boundariesOf(q.tableSpans())
+	return l
+}
+
+// boundariesOf returns the different start and end times of the spans, sorted.
+func boundariesOf(spans []TimeRange) (list []int64) {
+	for _, s := range spans {
+		list = append(list, boundaryAt(s.From), boundaryAt(s.To))
+	}
+	slices.Sort(list)
+	return slices.Compact(list)
+}
+
+// boundaryAt returns t in Unix nanoseconds, limited to the times that events can have. Time.UnixNano
+// would overflow for a time such as the year 1.
+func boundaryAt(t time.Time) int64 { return max(0, int64(t.Sub(epoch))) }
+
+// snapshotUntil takes the snapshots that are due before the given time. It is called just before
+// the replay advances to that time.
+func (l *ledger) snapshotUntil(next int64) {
+	for _, boundary := range l.boundaries[len(l.snapshots):] {
+		if boundary > next || boundary == next && !l.startsIncluded {
+			break
+		}
+		l.snapshots = append(l.snapshots, l.readBefore(boundary))
+	}
+}
+
+// remainingSnapshots returns the snapshots for the boundaries that the replay has not passed.
+func (l *ledger) remainingSnapshots() (list []snapshot) {
+	for _, boundary := range l.boundaries[len(l.snapshots):] {
+		list = append(list, l.readBefore(boundary))
+	}
+	return list
+}
+
+// readBefore returns the snapshot 1 ns before a span starts or ends, because midnight already belongs
+// to the next day.
+func (l *ledger) readBefore(boundary int64) snapshot {
+	_, withLists := slices.BinarySearch(l.listBoundaries, boundary)
+	return l.readTerms(max(l.clock(), boundary-1), withLists)
+}
+
+// updateTotals replaces the cumulative values in the snapshots with the current ones. It keeps the
+// gauge readings, such as unique users, because they describe the time of each snapshot.
+func (l *ledger) updateTotals(list []snapshot) {
+	for i, totals := range l.read(l.clock()) {
+		if !l.terms[i].series.AtEnd() {
+			for _, s := range list {
+				s[i] = totals
+			}
+		}
+	}
+}
+
+// read returns a snapshot of the metric values that the KPIs need, evaluated at the given time.
+func (l *ledger) read(at int64) snapshot { return l.readTerms(at, true) }
+
+// readTerms is like read, but can leave out the KPIs that are lists, which make up most of a snapshot.
+func (l *ledger) readTerms(at int64, withLists bool) snapshot {
+	p := make(snapshot, len(l.terms))
+	for i := range p {
+		if withLists || !l.terms[i].isList {
+			p[i] = map[string]float64{}
+		}
+	}
+	for _, t := range l.aggregators {
+		t.read(l.terms, at, p)
+	}
+	return p
+}
+
+func (l *ledger) at(t time.Time) snapshot {
+	i, _ := slices.BinarySearch(l.boundaries, boundaryAt(t))
+	return l.snapshots[i]
+}
+
+// evaluateAll computes every KPI for every time span and stores the values in the given Result.
+func (l *ledger) evaluateAll(a *Result) {
+	for kpi := range l.q.KPIs {
+		for i, s := range l.q.spansOf(&l.q.KPIs[kpi]) {
+			if s.From.Before(s.To) {
+				l.evaluate(kpi, i, l.at(s.From), l.at(s.To), a)
+			}
+		}
+	}
+}
+
+// evaluate computes one KPI for one time span and stores it in the given Result. It uses the
+// snapshots taken at the span's start and end. A nil start snapshot means that the span starts when
+// counting began.
+func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
+	k := &l.q.KPIs[kpi]
+	labels := len(l.q.labels(k))
+	if k.AtEnd() {
+		from = nil
+	}
+	part, whole := l.parts[kpi][0], l.parts[kpi][1]
+	groups := part
+	if whole != nil {
+		groups = whole
+	}
+	for group := range to[groups[0]] {
+		v, ok := l.sum(part, group, from, to)
+		if whole != nil {
+			n, known := l.sum(whole, group, from, to)
+			if !known || n <= 0 || !ok && !k.MissingIsZero {
+				continue
+			}
+			v, ok = v/n, true
+		}
+		if k.Bounds != nil {
+			v = min(max(v, k.Bounds[0]), k.Bounds[1])
+		}
+		if ok {
+			a.put(kpi, span, splitLabels(group, labels), v)
+		}
+	}
+}
+
+// sum evaluates the numerator or denominator of a KPI for one group, such as a bot. It adds or
+// subtracts the change in each operand between two snapshots, and raises a negative result to 0. It
+// returns false if an operand has no series for the group.
+func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64, ok bool) {
+	for _, i := range terms {
+		v, ok := to[i][group]
+		if !ok {
+			return 0, false
+		}
+		if from != nil {
+			v -= from[i][group]
+		}
+		if l.terms[i].series.Minus {
+			v = -v
+		}
+		sum += v
+	}
+	return max(0, sum), true
+}

@@ -1,0 +1,92 @@
+package report
+
+import "time"
+
+// Previous returns the time range that s is compared with, where s is the period or a part of it.
+// If the period consists of whole months, s is shifted back by that many months. If it consists of up to
+// seven whole days, s is shifted back by a week, because traffic depends on the weekday. Otherwise, it
+// is shifted back by the period's length. If s is a day or week with dates that the earlier month
+// lacks, such as the 31st, the result is empty.
+func (p Period) Previous(s TimeRange) TimeRange {
+	previous := p.unroundedPrevious(s)
+	return TimeRange{p.round(previous.From), p.round(previous.To)}
+}
+
+func (p Period) unroundedPrevious(s TimeRange) TimeRange {
+	b := TimeRange{p.shiftBack(s.From), p.shiftBack(s.To)}
+	isMonthStart := func(t time.Time) bool { return t.Equal(startOf(t, Month)) }
+	if !p.wholeMonths() || s.From.Equal(p.From) && s.To.Equal(p.To) || isMonthStart(s.From) && isMonthStart(s.To) {
+		return b
+	}
+	last := startOf(s.To, Day)
+	b.To = startOfDate(b.From, 0, daysBetween(s.From, last)).Add(s.To.Sub(last))
+	if b.From.Day() != s.From.Day() || b.To.After(p.From) {
+		return TimeRange{b.From, b.From}
+	}
+	return b
+}
+
+// wholeMonths reports whether the period consists of whole months.
+func (p Period) wholeMonths() bool {
+	return p.requested.From.Equal(startOf(p.requested.From, Month)) && p.requested.To.Equal(startOf(p.requested.To, Month))
+}
+
+func (p Period) shiftBack(t time.Time) time.Time {
+	from, to := p.requested.From, p.requested.To
+	if !p.requested.wholeDays() {
+		return t.Add(-to.Sub(from))
+	}
+	today := startOf(t, Day)
+	if !p.wholeMonths() {
+		days := daysBetween(from, to)
+		if !p.afterPrevious {
+			days = max(days, 7)
+		}
+		return startOfDate(today, 0, -days).Add(t.Sub(today))
+	}
+	months := 12*(to.Year()-from.Year()) + int(to.Month()-from.Month())
+	first := startOfDate(startOf(t, Month), -months, 0)
+	end := startOfNext(first, Month)
+	if day := startOfDate(first, 0, t.Day()-1).Add(t.Sub(today)); day.Before(end) {
+		return day
+	}
+	return end
+}
+
+// suitedTo returns the period for a source with the given offer. If the source lacks the same weekdays of the
+// week before, the period is compared with the days right before it.
+func (p Period) suitedTo(offer Offer) Period {
+	if offer.Resolution != 0 {
+		p = p.roundedTo(offer.Resolution, offer.Coverage[len(offer.Coverage)-1].To)
+	}
+	data := Result{Coverage: offer.Coverage, fromHistory: offer.Resolution != 0}
+	_, p.afterPrevious = data.gap(p.Previous(p.TimeRange))
+	return p
+}
+
+// roundedTo returns the period with its start and end at multiples of the resolution. An end in the last
+// interval of the data stays as it is, because nothing was counted after it.
+func (p Period) roundedTo(resolution time.Duration, dataEnd time.Time) Period {
+	p.resolution = resolution
+	rounded := TimeRange{p.round(p.From), p.round(p.To)}
+	if lastInterval := p.To.Truncate(resolution).Add(resolution); !lastInterval.Before(dataEnd) {
+		rounded.To = p.To
+	}
+	if !rounded.From.Before(rounded.To) {
+		rounded.From = rounded.To.Add(-time.Nanosecond).Truncate(resolution)
+	}
+	if p.requested.To.Equal(p.To) {
+		p.requested.To = rounded.To
+	}
+	p.TimeRange, p.requested.From = rounded, rounded.From
+	return p
+}
+
+// round rounds t to the resolution, if the period has one. It keeps midnight, which some time zones used to
+// have at odd times.
+func (p Period) round(t time.Time) time.Time {
+	if p.resolution == 0 || isMidnight(t) {
+		return t
+	}
+	return t.Round(p.resolution)
+}

@@ -1,0 +1,169 @@
+package report
+
+import (
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+)
+
+// userCounter counts the unique users of time spans from visits; see [session.Visit].
+type userCounter struct {
+	spans   map[[2]int64]*userSpan // by the boundaries of the span
+	byDate  map[session.Date][]*userSpan
+	groups  []history.Group
+	indexes map[history.Group]int
+
+	lastDate  session.Date // the result of the last call to spansOn, because most visits have the same date
+	lastSpans []*userSpan
+}
+
+// userSpan is a span that starts at midnight.
+type userSpan struct {
+	TimeRange
+	first, last session.Date
+	end         int64   // if the span ends within a day, the visits that were recorded after this time do not count
+	users       []int64 // by index into userCounter.groups
+}
+
+func newUserCounter() *userCounter {
+	return &userCounter{
+		spans: map[[2]int64]*userSpan{}, byDate: map[session.Date][]*userSpan{}, indexes: map[history.Group]int{}, lastDate: session.Never,
+	}
+}
+
+func spanKey(s TimeRange) [2]int64 { return [2]int64{boundaryAt(s.From), boundaryAt(s.To)} }
+
+// addSpans adds the spans of q whose users can be counted. The steps of an hourly chart cannot.
+func (c *userCounter) addSpans(q *Query) {
+	if !slices.ContainsFunc(q.KPIs, func(k collectors.KPI) bool { return k.Windowed() && !isRolling(&k) }) {
+		return
+	}
+	for i, s := range q.Spans {
+		isPartOfDay := i >= len(q.tableSpans()) && !isMidnight(s.To) && !s.To.Equal(q.Period.To)
+		if !isMidnight(s.From) || !s.From.Before(s.To) || isPartOfDay {
+			continue
+		}
+		span := &userSpan{TimeRange: s, first: session.DateOf(s.From), last: session.DateOf(s.To.Add(-time.Nanosecond))}
+		if !isMidnight(s.To) {
+			span.end = boundaryAt(s.To)
+		}
+		c.spans[spanKey(s)] = span
+	}
+}
+
+// dropSpans removes the spans for which drop returns true. It must be called before add.
+func (c *userCounter) dropSpans(drop func(TimeRange) bool) {
+	for key, s := range c.spans {
+		if drop(s.TimeRange) {
+			delete(c.spans, key)
+		}
+	}
+}
+
+func (c *userCounter) indexOf(g history.Group) int {
+	i, ok := c.indexes[g]
+	if !ok {
+		i = len(c.groups)
+		c.indexes[g] = i
+		c.groups = append(c.groups, g)
+	}
+	return i
+}
+
+// add adds a visit that was recorded at the given stream time.
+func (c *userCounter) add(group int, date, previous session.Date, recorded, users int64) {
+	for _, s := range c.spansOn(date) {
+		if previous >= s.first || s.end != 0 && recorded > s.end {
+			continue
+		}
+		for len(s.users) <= group {
+			s.users = append(s.users, 0)
+		}
+		s.users[group] += users
+	}
+}
+
+// spansOn returns the spans that include a date.
+func (c *userCounter) spansOn(date session.Date) []*userSpan {
+	if date == c.lastDate {
+		return c.lastSpans
+	}
+	list, known := c.byDate[date]
+	if !known {
+		for _, s := range c.spans {
+			if s.first <= date && date <= s.last {
+				list = append(list, s)
+			}
+		}
+		c.byDate[date] = list
+	}
+	c.lastDate, c.lastSpans = date, list
+	return list
+}
+
+// evaluate stores the KPIs of q that count the users of each span in a Result that already describes its input.
+func (c *userCounter) evaluate(q *Query, result *Result) {
+	if len(c.spans) == 0 {
+		return
+	}
+	for _, p := range result.Pairs { // a bot without users has 0 users rather than no data
+		for cohort := session.CohortNew; cohort <= session.CohortRequestedHandover; cohort++ {
+			c.indexOf(history.Group{Cohort: cohort, Bot: p.Bot, Channel: p.Channel})
+		}
+	}
+	families, values := c.gauges()
+	l := newLedger(families, q)
+	for i, s := range q.Spans {
+		span := c.spans[spanKey(s)]
+		if span == nil || !result.hasData(s) {
+			continue
+		}
+		for group, list := range values {
+			for _, v := range list {
+				*v = history.Value{}
+				if group < len(span.users) {
+					*v = history.Integer(span.users[group])
+				}
+			}
+		}
+		users := l.readTerms(0, i < len(q.tableSpans()))
+		for kpi := range q.KPIs {
+			if k := &q.KPIs[kpi]; k.Windowed() && !isRolling(k) && i < len(q.spansOf(k)) {
+				l.evaluate(kpi, i, nil, users, result)
+			}
+		}
+	}
+}
+
+// gauges returns the gauges of users, with a series for each group that they count. values lists the series of each group.
+func (c *userCounter) gauges() (families []metric.Family, values [][]*history.Value) {
+	values = make([][]*history.Value, len(c.groups))
+	for _, module := range collectors.Catalog() {
+		for _, gauge := range module.UserGauges {
+			family := &storedFamily{def: gauge.Metric}
+			for i, g := range c.groups {
+				if slices.Contains(gauge.Cohorts, g.Cohort) {
+					values[i] = append(values[i], family.add(labelsOf(g, gauge.Metric)))
+				}
+			}
+			families = append(families, family.typed())
+		}
+	}
+	return families, values
+}
+
+// labelsOf returns the label values of a group's series in a gauge of users.
+func labelsOf(g history.Group, gauge *metric.Def) (values []string) {
+	byName := map[string]string{
+		metric.Bot.Name: g.Bot, metric.Channel.Name: g.Channel, collectors.Device.Name: g.Device, collectors.Browser.Name: g.Browser,
+		"cohort": g.Cohort.String(), collectors.Window.Name: periodWindow,
+	}
+	for _, name := range gauge.LabelNames() {
+		values = append(values, byName[name])
+	}
+	return values
+}
