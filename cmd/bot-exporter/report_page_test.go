@@ -84,7 +84,7 @@ func TestReportsSayThatOldEventsHaveExpired(t *testing.T) {
 	d.untilNow()
 	_, page := d.Get("/report?from=1d")
 	_, file, _ := runProgram(t, "", "report", "--nats.url="+broker, "--from=1d", "--format=html")
-	require.Contains(t, page, "have expired from the stream")
+	require.Contains(t, page, "had expired from the stream")
 	require.Contains(t, file, "have expired from the stream")
 }
 
@@ -139,7 +139,7 @@ func TestUnusablePrometheusSettingsOnlyCauseAWarning(t *testing.T) {
 			t.Setenv("BOT_EXPORTER_PROMETHEUS_"+variable, value)
 			d := startServe(t, "--nats.url="+broker, "--storage.path="+t.TempDir())
 			d.untilNow()
-			require.Contains(t, d.Err.String(), "/report reads the stream instead of Prometheus")
+			require.Contains(t, d.Err.String(), "/report reads the exporter's history instead of Prometheus")
 			require.NotContains(t, d.Err.String(), "secret")
 			status, page := d.Get("/report")
 			require.Equal(t, http.StatusOK, status, page)

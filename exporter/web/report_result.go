@@ -124,6 +124,9 @@ func (r *Reporter) explain(ctx context.Context, err error) *ReportError {
 func renderReport(r *report.Report, c report.Controls) (reportResult, error) {
 	c.Bots, c.Channels = union(c.Bots, r.Bots), union(c.Channels, r.Channels)
 	result := reportResult{files: map[string][]byte{}, fileName: reportFileName(r.Period, c.Bot, c.Channel), end: r.Period.To}
+	if r.ShortenedPeriodNote() != "" { // the rest of the data can still arrive
+		result.end = time.Now()
+	}
 	for format, write := range map[string]func(io.Writer) error{
 		"html": func(w io.Writer) error { return r.Page(w, c) }, "csv": r.CSV, "json": r.JSON,
 	} {

@@ -23,7 +23,8 @@ import (
 // period.
 func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("report", "Compare the KPIs of a period with the previous period.\n\n"+
-		"By default, the report covers last week and is calculated from the events in the NATS stream. If you give a "+
+		"By default, the report covers last week and is calculated from the events in the NATS stream. With "+
+		"--storage.path, it uses the exporter's history where it can, as the page /report does. If you give a "+
 		"file with events or a chat log, the report is calculated from that file instead. If you set --prometheus.url, the report queries "+
 		"Prometheus, and its values are estimates.")
 	prometheus := AddPrometheusFlags(cmd, httpclient.URLHelp)
@@ -81,14 +82,25 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		format := flags.Format(p.log.WarnConfig)
 		// CSV and JSON have the breakdowns, as the downloads of /report do, but not again for each day.
 		o.Detailed = format != "table" && !slices.ContainsFunc(o.By, report.IsStep)
-		if format == "html" {
-			o = o.Charted()
-		}
-		if source == nil {
-			source = p.reportSource()
+		makeReport := func(o report.Options) (*report.Report, error) {
+			if format == "html" {
+				o = o.Charted()
+			}
+			if source != nil {
+				return report.Make(ctx, source, o)
+			}
+			if stored := p.historySource(ctx, flags.settings.StoragePath(), o.Period); stored != nil {
+				return report.Make(ctx, stored, o)
+			}
+			return report.Make(ctx, p.reportSource(), o)
 		}
 		return 0, cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
-			r, err := report.Make(ctx, source, o)
+			r, err := makeReport(o)
+			if period, isNew := periodOfNewInstallation(err); isNew && flags.From == "" && p.file == nil {
+				fmt.Fprintln(std.Err, "bot-exporter: last week has no data, so the report covers the days since", period.From.Format(time.DateOnly))
+				o.Period = period
+				r, err = makeReport(o)
+			}
 			if err != nil && prometheus.URL == "" && p.file == nil {
 				err = fmt.Errorf("%w (the report reads the NATS stream; to query Prometheus instead, set --prometheus.url)", err)
 			}
@@ -104,6 +116,16 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			return map[string]func(io.Writer) error{"table": r.Table, "csv": r.CSV, "json": r.JSON, "html": r.HTML}[format](w)
 		})
 	}
+}
+
+// periodOfNewInstallation returns the days that have data, if err says that all of them are after the report's period.
+func periodOfNewInstallation(err error) (report.Period, bool) {
+	var noData *report.NoDataError
+	if !errors.As(err, &noData) || noData.Available.From.Before(noData.Period.To) {
+		return report.Period{}, false
+	}
+	period, err := report.ParsePeriod(noData.Available.From.Format(time.DateOnly), "", time.Now(), noData.Period.From.Location())
+	return period, err == nil
 }
 
 // reportPeriod returns the period that --from and --to select. For a chat log, they default to the

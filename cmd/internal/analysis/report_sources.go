@@ -1,16 +1,22 @@
 package analysis
 
 import (
+	"context"
 	"fmt"
 	"log/slog"
+	"slices"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // PrometheusFlags select the Prometheus server from which a report is calculated.
@@ -56,4 +62,52 @@ func (f *PrometheusFlags) CheckSelector() error {
 func StreamSource(cfg config.Config, nats jetstream.Config, source jetstream.Options, o count.StreamOptions) *report.Events {
 	p := &eventInput{cfg: cfg, log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}, nats: nats, source: source, streamOptions: o}
 	return p.reportSource()
+}
+
+// StreamExtent describes a stream without reading its messages.
+func StreamExtent(ctx context.Context, nats jetstream.Config, options jetstream.Options) (stream.Extent, error) {
+	p := &eventInput{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}, nats: nats, source: options}
+	source, disconnect, err := p.connect(ctx)
+	if err != nil {
+		return stream.Extent{}, err
+	}
+	defer disconnect()
+	return source.Extent(ctx)
+}
+
+// historySource returns the history of the exporter with the given data directory, if a report on the period should
+// read it instead of the stream. Otherwise, it returns nil.
+func (p *eventInput) historySource(ctx context.Context, storagePath string, period report.Period) *report.History {
+	if storagePath == "" || p.file != nil {
+		return nil
+	}
+	dir := cli.CheckpointDir(storagePath)
+	stored, err := storage.LoadHistory(dir)
+	if err != nil {
+		p.log.Info("reading the stream instead of the exporter's history", "reason", err)
+		return nil
+	}
+	source := &report.History{Files: stored.Files, Settings: p.cfg.KPIs.Session}
+	source.OnDamage = func(l history.Label, err error) {
+		p.log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
+	}
+	if !p.countsLike(stored.Checkpoint) {
+		return nil
+	}
+	isEnough := source.Suits(period) && source.Reaches(period.To)
+	extent, err := StreamExtent(ctx, p.nats, p.source)
+	if err != nil && isEnough { // an exporter with an embedded server has stopped
+		return source
+	}
+	// The newest checkpoint lacks the last seconds, so only expired events are a reason to use it for a period that ends now.
+	if err == nil && extent.Created.Equal(stored.Checkpoint.Created) && (isEnough || source.HasDataBefore(extent.From, period)) {
+		return source
+	}
+	return nil
+}
+
+// countsLike reports whether the flags select the stream and the settings with which a checkpoint was written.
+func (p *eventInput) countsLike(cp *exporter.Checkpoint) bool {
+	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(p.source.Subjects)))
+	return cp.Stream == p.source.Stream && sameSubjects && p.cfg.ChangesFrom(p.cfg.WithFingerprint(cp.Fingerprint)) == ""
 }

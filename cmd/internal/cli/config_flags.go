@@ -47,6 +47,9 @@ func AddStoredSettingFlags(c FlagSet) *SettingFlags {
 	return f
 }
 
+// StoragePath returns the value of --storage.path, which [AddStoredSettingFlags] must have added.
+func (f *SettingFlags) StoragePath() string { return *f.storagePath }
+
 // AddRuntimeFlags adds the settings that do not affect the metrics: the log level and the
 // checkpoint interval.
 func (f *SettingFlags) AddRuntimeFlags(c FlagSet, logs *LogFlags) {

@@ -173,7 +173,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		clientConfig = jetstream.Config{URLs: []string{clientConfig.Embedded.URL()}}
 	}
 	d.webOptions.ConnectionFlags = cli.ConnectionFlags(cli.WithAbsolutePaths(clientConfig), d.source)
-	reporter := d.newReporter(engine)
+	reporter, fill := d.newReporter(engine, store)
 	d.webOptions.Report = reporter
 	reload := func() (needsRestart string, err error) {
 		if reporter != nil {
@@ -244,6 +244,9 @@ func (d *daemon) run(ctx context.Context) (err error) {
 			<-ctx.Done()
 			reporter.Close()
 		})
+	}
+	if fill != nil {
+		background.Go(func() { fill.run(ctx) })
 	}
 	background.Go(func() { d.publishTicks(ctx, source, engine) })
 

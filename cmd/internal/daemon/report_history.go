@@ -1,0 +1,99 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
+)
+
+// pollInterval is how often a report or the fill checks whether the engine has caught up.
+const pollInterval = 20 * time.Millisecond
+
+// historyReports calculates reports from the history that the engine records.
+type historyReports struct {
+	engine *exporter.Engine
+	dir    string // the directory of the checkpoints
+	stream *streamReader
+	fill   *historyFill
+	log    *slog.Logger
+}
+
+func (h *historyReports) make(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error) {
+	if err := h.waitForEvents(ctx, progress); err != nil {
+		return nil, err
+	}
+	source, err := h.source()
+	if err != nil {
+		return nil, err
+	}
+	if !source.Suits(o.Period) && h.streamReachesAsFar(ctx, source, o.Period) {
+		r, err := h.stream.replay(ctx, o, progress)
+		if err == nil || ctx.Err() != nil || errors.Is(err, web.ErrNoReportData) {
+			return r, err
+		}
+		h.log.Info("failed to replay the stream for a report; using the history, which is less precise for this period", "err", err)
+	}
+	return makeReport(ctx, source, o, new(false))
+}
+
+// waitForEvents waits until the history has the messages that are known to be in the stream. It does not wait for an
+// engine or a fill that has failed.
+func (h *historyReports) waitForEvents(ctx context.Context, progress func(done, all uint64)) error {
+	start := h.engine.Status()
+	for status := start; ; status = h.engine.Status() {
+		switch seq := status.Position.Seq; {
+		case status.Reason != "":
+			return nil
+		case !status.CaughtUp:
+			done := seq - min(seq, start.Position.Seq)
+			progress(done, done+status.Remaining)
+		case status.Pending > 0 && seq < start.Position.Seq+start.Pending:
+		case h.fill.pending.Load():
+			progress(h.fill.done.Load(), h.fill.all.Load())
+		default:
+			return nil
+		}
+		select {
+		case <-ctx.Done():
+			return ctx.Err()
+		case <-time.After(pollInterval):
+		}
+	}
+}
+
+// source returns the history up to now.
+func (h *historyReports) source() (*report.History, error) {
+	// The engine is asked first, because a day leaves the engine only after it has been stored.
+	unstored, status := h.engine.UnstoredHistory(time.Now())
+	stored, err := storage.ListHistory(h.dir)
+	if err != nil {
+		return nil, err
+	}
+	cfg := h.engine.ConfiguredSettings()
+	source := &report.History{Files: append(stored, unstored...), Settings: cfg.KPIs.Session, Warnings: partitionWarning(cfg)}
+	source.OnDamage = func(l history.Label, err error) {
+		h.log.Error("failed to read report history", "path", storage.HistoryPath(h.dir, l), "err", err)
+	}
+	if status.Phase != exporter.PhaseLive {
+		source.Warnings = append(source.Warnings, "The exporter is not reading the stream at the moment, so the newest events may be "+
+			"missing. Its status page shows the reason.")
+	} else if until := h.engine.HistoryMissedUntil(); until != 0 {
+		source.Warnings = append(source.Warnings, fmt.Sprintf("The days before the upgrade are incomplete. For the reason, search the "+
+			"exporter's log for %q.", fillFailed))
+	}
+	return source, nil
+}
+
+// streamReachesAsFar reports whether a replay would have all the data that the history has for a report on the period.
+func (h *historyReports) streamReachesAsFar(ctx context.Context, source *report.History, p report.Period) bool {
+	extent, err := h.stream.extent(ctx)
+	return err == nil && !source.HasDataBefore(extent.From, p)
+}

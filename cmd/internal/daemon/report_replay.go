@@ -1,0 +1,120 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"runtime"
+	"runtime/metrics"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+const (
+	// maxReportMessages is the size of the largest stream that /report replays. A replay builds a second
+	// copy of the state for each user. If every event has a new user, that copy needs 220 MB, which fits
+	// next to the exporter's own copy in the Helm chart's default memory limit of 1 GiB.
+	maxReportMessages = 2_000_000
+	// maxReportHeapShare is the share of GOMEMLIMIT that the live heap may reach during a replay. It
+	// protects an exporter whose own state leaves no room for a second copy.
+	maxReportHeapShare = 0.7
+	// backlogMessages is the number of unprocessed messages above which a replay slows down.
+	backlogMessages = 1000
+)
+
+var errNotEnoughMemory = errors.New("the exporter came close to its memory limit")
+
+// streamReader reads the stream a second time, next to the engine.
+type streamReader struct {
+	engine      *exporter.Engine
+	nats        jetstream.Config
+	source      jetstream.Options
+	maxMessages uint64 // for a report
+}
+
+func (d *daemon) newStreamReader(engine *exporter.Engine) *streamReader {
+	// Copy only what identifies the server and the stream. The callbacks belong to the engine's connection
+	// and consumer, and a report must never create the stream.
+	s := &streamReader{
+		engine: engine, nats: d.nats, maxMessages: maxReportMessages,
+		source: jetstream.Options{API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects},
+	}
+	s.nats.Name, s.nats.Logger, s.nats.Observer = "bot-exporter /report", nil, jetstream.Observer{}
+	return s
+}
+
+func (s *streamReader) extent(ctx context.Context) (stream.Extent, error) {
+	return analysis.StreamExtent(ctx, s.nats, s.source)
+}
+
+// events returns the stream as a source that leaves time and memory for the engine. It calls cancel if memory runs
+// short. o.Progress must be set.
+func (s *streamReader) events(cancel context.CancelCauseFunc, o count.StreamOptions) *report.Events {
+	heap, resumed, progress := newHeapGuard(), time.Now(), o.Progress
+	o.Progress = func(done, all uint64) {
+		progress(done, all)
+		if heap.exceeded() {
+			cancel(errNotEnoughMemory)
+		}
+		s.yield(time.Since(resumed))
+		resumed = time.Now()
+	}
+	return analysis.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, o)
+}
+
+// isReadFailure reports whether an error from the Run function of a source means that the stream was not read.
+func isReadFailure(err error) bool { return err != nil && !errors.Is(err, analysis.ErrNoValidEvents) }
+
+// replay calculates a report from all events in the stream.
+func (s *streamReader) replay(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error) {
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	source := s.events(cancel, count.StreamOptions{MaxMessages: s.maxMessages, Progress: progress})
+	var failed bool
+	run, notes := source.Run, source.Notes
+	source.Run = func(ctx context.Context, set *collectors.Set) (time.Time, error) {
+		end, err := run(ctx, set)
+		failed = isReadFailure(err)
+		return end, err
+	}
+	source.Notes = func() (about, warnings []string) {
+		about, warnings = notes()
+		return about, append(warnings, partitionWarning(s.engine.ConfiguredSettings())...)
+	}
+	return makeReport(ctx, source, o, &failed)
+}
+
+// yield lets counting and scrapes run between two batches of a replay. While the engine has a backlog, the
+// replay also pauses for as long as it has worked.
+func (s *streamReader) yield(worked time.Duration) {
+	const maxPause = 100 * time.Millisecond
+	if s.engine.Status().Pending > backlogMessages {
+		time.Sleep(min(worked, maxPause))
+	}
+	runtime.Gosched()
+}
+
+// heapGuard detects that the live heap has come close to GOMEMLIMIT.
+type heapGuard []metrics.Sample
+
+func newHeapGuard() heapGuard {
+	return heapGuard{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gomemlimit:bytes"}}
+}
+
+func (g heapGuard) exceeded() bool {
+	tooLarge := func() bool {
+		metrics.Read(g)
+		return float64(g[0].Value.Uint64()) > maxReportHeapShare*float64(g[1].Value.Uint64())
+	}
+	if !tooLarge() {
+		return false
+	}
+	runtime.GC() // The last measurement may include the state of an earlier report.
+	return tooLarge()
+}
