@@ -234,7 +234,7 @@ func (r *Recorder) Unstored(until int64) []File {
 		until = clock
 	}
 	if c.day != nil {
-		c.metrics.read(c.day, c.step, until)
+		c.metrics.read(c.day, c.step, max(until-1, clock))
 		c.finishDay(until)
 	}
 	return c.finished

@@ -85,7 +85,7 @@ type replay struct {
 func (r *replay) start(first int64) {
 	r.q.adaptTo(Offer{
 		Coverage:    []TimeRange{{time.Unix(0, first), time.Unix(0, math.MaxInt64)}},
-		CountsUsers: func(TimeRange) bool { return true },
+		CountsUsers: func(s TimeRange) bool { return s.From.Location().String() == r.Config.Session.Location.String() },
 	})
 	r.end = math.MaxInt64
 	r.books = newBooks(r.set.Families(), r.q, r.set.Clock)

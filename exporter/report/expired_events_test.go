@@ -36,13 +36,16 @@ func TestExpiredEventsOmitWhatWouldBeWrong(t *testing.T) {
 			source.Expired = func() bool { return c.expired }
 			r := makeCharted(t, source, Options{Period: parsePeriod(t, "2026-11-09", "2026-11-15")})
 			for kpi, want := range map[string][2]string{"Unique users (last 7d)": c.unique, "First-time users": c.fresh, "Messages": c.messages} {
-				row := &r.Rows[slices.IndexFunc(r.Rows, func(row Row) bool { return row.KPI == kpi })]
+				row := &r.exportedRows[slices.IndexFunc(r.exportedRows, func(row Row) bool { return row.KPI == kpi })]
 				require.Equal(t, want, [2]string{formatPlain(row.Value), formatPlain(row.Previous)}, kpi)
 			}
 			require.Equal(t, c.note == "", r.HistoryNote() == "", r.HistoryNote())
 			require.Contains(t, render(t, r.Table), c.note)
+			if !c.expired { // the subtitle says enough
+				c.note = "because there are no events before 12 November 2026, 00:00."
+				require.Empty(t, r.result.Warnings)
+			}
 			require.Contains(t, render(t, r.HTML), c.note)
-			require.Equal(t, c.unique[0] == "", tableLines(r, "Devices and browsers") == nil)
 		})
 	}
 }

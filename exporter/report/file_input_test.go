@@ -88,10 +88,9 @@ func TestChatLogReportsOnlySupportedKPIs(t *testing.T) {
 			known = append(known, row.KPI)
 		}
 	}
-	require.Equal(t, []string{"Unique users (last 7d)", "Users in the period", "Messages", "User messages", "Bot messages", "Chats",
-		"User messages per chat", "Containment rate", "Abandonment rate", "Returning rate (last 7d)", "New users (last 7d)",
-		"Returning users (last 7d)", "Distinct users (seen before) (last 7d)", "Return visits", "Messages by weekday",
-		"Messages by hour of the day"}, known)
+	require.Equal(t, []string{"Unique users", "First-time users", "Messages", "User messages", "Bot messages", "Chats",
+		"User messages per chat", "Containment rate", "Abandonment rate", "Returning rate", "New users", "Returning users",
+		"Distinct users (seen before)", "Return visits", "Messages by weekday", "Messages by hour of the day"}, known)
 	require.Contains(t, render(t, r.CSV), "Chats,Fallback rate,ratio,,\r\n")
 	require.Contains(t, render(t, r.JSON), `"kpi":"Handover rate of chats","unit":"ratio","value":null`)
 	for _, text := range []string{render(t, r.Table), render(t, r.HTML)} {
@@ -111,7 +110,7 @@ func TestEveryKPIIsKnownIfTheFileHasAllSignals(t *testing.T) {
 
 func TestColumnsOfChatLogDecideWhatIsKnown(t *testing.T) {
 	r := questionsAndAnswers().report(t, func(e *Events, _ *Options) { e.NoUsers, e.HasFallbacks = true, true })
-	requireValues(t, r, map[string]string{"Fallback rate": "0", "Users in the period": "", "Unique users (last 7d)": "", "Return visits": ""})
+	requireValues(t, r, map[string]string{"Fallback rate": "0", "First-time users": "", "Unique users": "", "Return visits": ""})
 	text := render(t, r.Table)
 	require.Contains(t, text, "could not subtract repeat contacts, handovers, badly rated chats or LLM costs")
 	require.NotContains(t, text, "neither handovers nor fallbacks")
@@ -161,7 +160,7 @@ func TestLastChatsCountInThePeriodInWhichTheFileEnds(t *testing.T) {
 	}
 	l.exchange(start.Add(230*time.Second), "shop", "last", event.Event{Kind: event.FeedbackGiven, Message: "m", Rating: event.Negative})
 	r := l.report(t, func(_ *Events, o *Options) { *o = o.Charted() })
-	requireValues(t, r, map[string]string{"Chats": "73", "Containment rate": "1", "Unique users (last 1d)": "73"})
+	requireValues(t, r, map[string]string{"Chats": "73", "Containment rate": "1", "Unique users": "73"})
 	require.Equal(t, []string{"Net savings in EUR", "288.00"}, cellTexts(r.moneySaved())[0], "the badly rated chat adds no value")
 }
 
@@ -194,15 +193,15 @@ func TestWholeFileHasNoComparison(t *testing.T) {
 	}
 }
 
-func TestSummaryCountsAllUsersOnlyIfNoEventsPrecedeThePeriod(t *testing.T) {
+func TestSummaryCountsTheUsersOfThePeriod(t *testing.T) {
 	whole := questionsAndAnswers().report(t, nil)
 	bots := whole.botTable(1)
-	require.Equal(t, []string{"Users in the period", "3"}, []string{bots.Columns[1].Name, bots.Rows[0][1].Text})
+	require.Equal(t, []string{"Unique users", "3"}, []string{bots.Columns[1].Name, bots.Rows[0][1].Text})
 	require.Contains(t, render(t, whole.CSV), "Users,Users seen for the first time,count,3,")
 
 	lastDay := logStart.AddDate(0, 0, 2)
 	bots = questionsAndAnswers().report(t, func(_ *Events, o *Options) { o.Period = PeriodOf(lastDay, lastDay, time.UTC) }).botTable(1)
-	require.Equal(t, []string{"Unique users (last 1d)", "2"}, []string{bots.Columns[1].Name, bots.Rows[0][1].Text})
+	require.Equal(t, []string{"Unique users", "2"}, []string{bots.Columns[1].Name, bots.Rows[0][1].Text})
 }
 
 func TestNotesAboutTheInputAreTextInHTMLOnly(t *testing.T) {

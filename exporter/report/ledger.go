@@ -1,6 +1,7 @@
 package report
 
 import (
+	"math"
 	"slices"
 	"time"
 
@@ -193,5 +194,15 @@ func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64,
 		}
 		sum += v
 	}
-	return max(0, sum), true
+	return max(0, toBillionths(sum)), true
+}
+
+// toBillionths removes the rounding error from a difference of two totals, which are counted in billionths. That
+// error depends on the totals, and would decide in which direction a value such as 0.0000015 is rounded for output.
+func toBillionths(v float64) float64 {
+	const scale = 1e9
+	if math.Abs(v) > 1<<53/scale {
+		return v
+	}
+	return math.Round(v*scale) / scale
 }

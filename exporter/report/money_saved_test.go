@@ -100,8 +100,11 @@ func TestMoneySavedShowsNoFalseZero(t *testing.T) {
 type metricsOnly struct{ Source }
 
 func (s metricsOnly) Read(ctx context.Context, q *Query) (*Result, error) {
-	q.Summary.BadlyRated = false
-	return s.Source.Read(ctx, q)
+	a, err := s.Source.Read(ctx, q)
+	if err == nil {
+		a.Summary.BadlyRated = nil
+	}
+	return a, err
 }
 
 func TestMoneySavedSaysIfItIncludesBadlyRatedChats(t *testing.T) {

@@ -89,7 +89,7 @@ func TestPageShowsEachBreakdownOnce(t *testing.T) {
 		}
 	}
 	for module, want := range map[string][]string{
-		"Users":                {"Unique users by device (last 1d)", "Unique users by browser (last 1d)", "Devices and browsers"},
+		"Users":                {"Unique users by device", "Unique users by browser", "Devices and browsers"},
 		"Topics":               {"Topic outcomes"},
 		"Feedback":             {"Chats by feedback"},
 		"Traffic":              nil,
@@ -138,7 +138,8 @@ func TestChartShowsGapsIncompleteStepsAndReleases(t *testing.T) {
 }
 
 func TestRollingWindowIsChartedAsALine(t *testing.T) {
-	r := simulatedPage(t)
+	r := makeCharted(t, simulated(3, 20, nil), Options{Period: parsePeriod(t, "2026-03-21T12:00:00Z", "2026-03-22T12:00:00Z")})
+	require.Contains(t, r.userNote(), "does not start at midnight")
 	for name, bars := range map[string]bool{"Unique users (last 1d)": false, "Chats": true} {
 		row := findRow(t, r.Rows, name)
 		require.Equal(t, bars, r.chart(&row).Bars, name)

@@ -148,6 +148,8 @@ type recordingSource struct {
 }
 
 func (s recordingSource) Read(ctx context.Context, q *Query) (*Result, error) {
+	adapt := q.adapt
+	q.adapt = func(Offer) { adapt(Offer{Coverage: s.server.scraped}) } // Prometheus cannot count the users of a period
 	a, err := s.Source.Read(ctx, q)
 	if err == nil {
 		s.server.record(q, a)
@@ -172,10 +174,10 @@ func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
 	o := Options{Period: p, By: []string{"channel", "day"}, ChartStep: Day, Value: ChatValue{4, "EUR"}}
 	alerts := []Alert{{"BotSilent", "", 2, 900}, {"BotCSATLow", "shop", 1, 300}, {"BotModelErrorsHigh", "bank", 0, 300}, {"BotModelErrorsHigh", "shop", 3, 300}}
 	known := &fakePrometheus{numbers: map[string]model.Vector{}}
+	known.scraped = []TimeRange{{time.Date(2026, 3, 20, 8, 0, 0, 0, time.UTC), time.Date(2026, 4, 3, 0, 0, 0, 0, time.UTC)}}
 	want, err := Make(t.Context(), recordingSource{alertSource{metricsOnly{events}, []Alert{alerts[0], alerts[2], alerts[1], alerts[3]}}, known}, o)
 	require.NoError(t, err)
 
-	known.scraped = []TimeRange{{time.Date(2026, 3, 20, 0, 0, 0, 0, time.UTC), time.Date(2026, 4, 3, 0, 0, 0, 0, time.UTC)}}
 	known.alerts = map[string]model.Vector{}
 	for _, began := range []bool{false, true} {
 		list := model.Vector{sample(1)}

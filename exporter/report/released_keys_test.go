@@ -100,8 +100,8 @@ func (everyKPISource) Read(_ context.Context, q *Query) (*Result, error) {
 
 func TestCSVAndJSONKeepReleasedKeys(t *testing.T) {
 	r := makeReport(t, everyKPISource{}, "2026-03-23", "2026-03-23", "UTC")
-	for i := range r.Rows {
-		r.Rows[i].Item = ""
+	for i := range r.exportedRows {
+		r.exportedRows[i].Item = ""
 	}
 	lines, err := csv.NewReader(strings.NewReader(render(t, r.CSV))).ReadAll()
 	require.NoError(t, err)

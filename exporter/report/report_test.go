@@ -56,11 +56,16 @@ func render(t *testing.T, write func(io.Writer) error) string {
 }
 
 func TestFormatsMatchGoldenFiles(t *testing.T) {
-	grouped := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome", "day")
+	inRome := func() *Events {
+		events := simulated(6, 20, nil)
+		events.Config = configIn(loadZone(t, "Europe/Rome"))
+		return events
+	}
+	grouped := makeReport(t, inRome(), "2026-03-23", "2026-03-24", "Europe/Rome", "day")
 	p := grouped.Period
-	charted, err := Make(t.Context(), simulated(6, 20, nil), Options{Period: p}.Charted())
+	charted, err := Make(t.Context(), inRome(), Options{Period: p}.Charted())
 	require.NoError(t, err)
-	plain := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome")
+	plain := makeReport(t, inRome(), "2026-03-23", "2026-03-24", "Europe/Rome")
 	for name, write := range map[string]func(io.Writer) error{
 		"days.csv": grouped.CSV, "report.json": plain.JSON, "report.txt": plain.Table, "report.html": charted.HTML,
 	} {
@@ -257,7 +262,7 @@ func TestEscapeFormulaPreventsCSVInjection(t *testing.T) {
 	}
 }
 
-func loadZone(t *testing.T, zone string) *time.Location {
+func loadZone(t testing.TB, zone string) *time.Location {
 	t.Helper()
 	l, err := time.LoadLocation(zone)
 	require.NoError(t, err)
@@ -270,11 +275,11 @@ func TestParsePeriodAndPreviousPeriod(t *testing.T) {
 	const hours = "2006-01-02 15:04"
 	for _, c := range []struct{ from, to, period, before string }{
 		{"", "", "2026-12-07 00:00 to 2026-12-14 00:00", "2026-11-30 00:00 to 2026-12-07 00:00"},
-		{"2026-12-01", "2026-12-01", "2026-12-01 00:00 to 2026-12-02 00:00", "2026-11-30 00:00 to 2026-12-01 00:00"},
+		{"2026-12-01", "2026-12-01", "2026-12-01 00:00 to 2026-12-02 00:00", "2026-11-24 00:00 to 2026-11-25 00:00"},
 		{"2026-11", "2026-11", "2026-11-01 00:00 to 2026-12-01 00:00", "2026-10-01 00:00 to 2026-11-01 00:00"},
 		{"2026-01", "2026-03", "2026-01-01 00:00 to 2026-04-01 00:00", "2025-10-01 00:00 to 2026-01-01 00:00"},
 		{"2026-12", "2026-12", "2026-12-01 00:00 to 2026-12-16 15:04", "2026-11-01 00:00 to 2026-11-16 15:04"},
-		{"2026-12-14", "", "2026-12-14 00:00 to 2026-12-16 15:04", "2026-12-11 00:00 to 2026-12-13 15:04"},
+		{"2026-12-14", "", "2026-12-14 00:00 to 2026-12-16 15:04", "2026-12-07 00:00 to 2026-12-09 15:04"},
 		{"2026-12-16T11:00:00Z", "", "2026-12-16 12:00 to 2026-12-16 15:04", "2026-12-16 08:55 to 2026-12-16 12:00"},
 		{"2026-12-01T09:00:00Z", "2026-12-01T11:30:00Z", "2026-12-01 10:00 to 2026-12-01 12:30", "2026-12-01 07:30 to 2026-12-01 10:00"},
 	} {

@@ -78,7 +78,7 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 	p, err := ParsePeriod("2026-12-07", "2026-12-09", day(16), time.UTC)
 	require.NoError(t, err)
 	source := fixedSource{"Chats": {"": {1, 2, 3, 4, 5, 6}}}
-	r, err := Make(t.Context(), partialSource{source, []TimeRange{{day(1), day(5)}, {day(6), day(16)}}}, Options{Period: p, By: []string{"day"}})
+	r, err := Make(t.Context(), partialSource{source, []TimeRange{{day(-1), day(1)}, {day(2), day(16)}}}, Options{Period: p, By: []string{"day"}})
 	require.NoError(t, err)
 	i := slices.IndexFunc(r.Rows, func(row Row) bool { return row.KPI == "Chats" })
 	text := ""
@@ -86,8 +86,8 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 		text += row.Group[0] + " " + FormatValue(row.Unit, row.Value) + " " + FormatValue(row.Unit, row.Previous) + "\n"
 	}
 	require.Equal(t, "2026-12-07 4 1\n2026-12-08 5 –\n2026-12-09 6 3\n", text)
-	require.Equal(t, "The previous period is 4 to 6 December 2026.", r.comparisonNote())
-	require.Equal(t, "Some previous values are missing, because there are no events from 5 December 2026, 00:00 to 6 December 2026, 00:00.", r.notes()[0])
+	require.Equal(t, "The previous period is 30 November to 2 December 2026.", r.comparisonNote())
+	require.Equal(t, "Some previous values are missing, because there are no events from 1 December 2026, 00:00 to 2 December 2026, 00:00.", r.notes()[len(r.notes())-1])
 }
 
 // partialSource wraps a Source and pretends that it has data only for the listed time ranges.

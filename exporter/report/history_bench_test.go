@@ -1,0 +1,113 @@
+package report
+
+import (
+	"io"
+	"runtime"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+)
+
+const benchChatsPerDay = 30_000
+
+var benchStart = time.Date(2024, 12, 25, 0, 0, 0, 0, time.UTC)
+
+func benchSimulator() *simulate.Simulator {
+	return simulate.New(simulate.Config{Seed: 1, Start: benchStart, ChatsPerHour: benchChatsPerDay / 24, Users: 1_000_000})
+}
+
+// cpuTime returns the CPU time that the process has used, which includes the garbage collector.
+func cpuTime(b *testing.B) time.Duration {
+	var usage syscall.Rusage
+	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
+	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
+}
+
+// BenchmarkHistoryReport renders all formats, as /report does, from two years of history with two bots. Simulating these
+// 22 million chats takes several minutes.
+func BenchmarkHistoryReport(b *testing.B) {
+	cfg, now := collectors.Defaults(), time.Date(2027, 1, 4, 15, 7, 0, 0, time.UTC)
+	set := collectors.New(cfg)
+	recorder, size := history.NewRecorder(set, time.UTC), 0
+	h := &History{Settings: cfg.Session}
+	store := func(files []history.File) {
+		for _, f := range files {
+			data, err := f.Read()
+			require.NoError(b, err)
+			h.Files, size = append(h.Files, history.InMemory(f.Label, data)), size+len(data)
+			recorder.Stored(f.Label)
+		}
+	}
+	sim := benchSimulator()
+	for day := benchStart; day.Before(now); day = day.AddDate(0, 0, 1) {
+		for at, e := range sim.Until(day) {
+			set.Apply(at.UnixNano(), e, nil)
+		}
+		store(recorder.Finished())
+	}
+	store(recorder.Unstored(now.UnixNano()))
+	set, recorder, sim = nil, nil, nil //nolint:ineffassign,wastedassign // the state must not slow down the garbage collector
+	for _, c := range []struct{ name, from, to string }{
+		{"today", "today", ""}, {"week", "", ""}, {"month", "now-1M/M", "now-1M/M"}, {"year", "2026-01", "2026-12"},
+	} {
+		b.Run(c.name, func(b *testing.B) {
+			o := Options{Period: periodOf(b, c.from, c.to, now)}.Charted()
+			runtime.GC()
+			start := cpuTime(b)
+			for b.Loop() {
+				r := mustMake(b, h, o)
+				require.NoError(b, r.HTML(io.Discard))
+				require.NoError(b, r.CSV(io.Discard))
+				require.NoError(b, r.JSON(io.Discard))
+			}
+			b.ReportMetric((cpuTime(b)-start).Seconds()/float64(b.N), "cpu-s/op")
+			b.ReportMetric(float64(size)/float64(len(h.Files))*365/1e6, "MB/year")
+		})
+	}
+}
+
+// BenchmarkRecording decodes and counts the same days with and without a history, in turns.
+func BenchmarkRecording(b *testing.B) {
+	cfg, sim := collectors.Defaults(), benchSimulator()
+	plain, followed := collectors.New(cfg), collectors.New(cfg)
+	recorder := history.NewRecorder(followed, time.UTC)
+	events := config.Defaults().Events
+	decoder := event.NewDecoder(events)
+	var spent [2]time.Duration
+	until := benchStart
+	for b.Loop() {
+		for hour := range 24 {
+			until = until.Add(time.Hour)
+			var times []int64
+			var messages [][]byte
+			for at, e := range sim.Until(until) {
+				times, messages = append(times, at.UnixNano()), append(messages, e.AppendJSON(nil, events.TypePrefix))
+			}
+			for turn := range 2 {
+				which := (turn + hour) % 2
+				set, start := []*collectors.Set{plain, followed}[which], cpuTime(b)
+				var e event.Event
+				for i, message := range messages {
+					if decoder.Decode(nil, message, &e) == nil {
+						set.Apply(times[i], &e, nil)
+					}
+				}
+				for _, f := range recorder.Finished() {
+					_, _ = f.Read()
+					recorder.Stored(f.Label)
+				}
+				spent[which] += cpuTime(b) - start
+			}
+		}
+	}
+	b.ReportMetric(spent[0].Seconds()/float64(b.N), "counting-cpu-s/day")
+	b.ReportMetric(100*(spent[1].Seconds()/spent[0].Seconds()-1), "%added")
+}
