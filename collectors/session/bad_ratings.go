@@ -24,15 +24,24 @@ const HandledSection = "session.handled"
 const highestBadCSAT = 2
 
 // handledChats remembers the chats that closed as contained or resolved, for as long as a rating or a
-// repeat contact can follow. Both tables store the time at which a chat closed.
+// repeat contact can follow. At the limit on ratings, it remembers no further chats.
 type handledChats struct {
-	chats      table.LRU[handledChat] // the last chat that closed under each chat key
-	byPerson   table.LRU[uint64]      // the key of each person's last chat, until the person's next chat starts
+	chats      table.Map[handledChat] // the last chat that closed under each chat key; see handledKey
+	byPerson   table.Map[chatLink]    // the last such chat of each person
 	chatWindow int64
 	linkWindow int64
 }
 
+func handledKey(chat uint64) table.Key { return table.Key{Hi: chat, Lo: 1} }
+
+// chatLink identifies a handledChat.
+type chatLink struct {
+	key      uint64
+	closedAt int64
+}
+
 type handledChat struct {
+	closedAt   int64
 	cameBackAt int64 // 0 if there was no repeat contact
 	session    uint32
 	thumbs     int32 // thumbs up minus thumbs down
@@ -51,14 +60,19 @@ func newHandledChats(cfg Config) handledChats {
 	return handledChats{chatWindow: int64(max(cfg.FeedbackWindow, links)), linkWindow: int64(links)}
 }
 
-// expire incrementally removes the entries that are no longer needed.
-func (h *handledChats) expire(clock int64) {
-	for n := 0; n < maxExpiredPerCall && h.chats.Len() > 0 && h.chats.Oldest() <= clock-h.chatWindow; n++ {
-		h.chats.DropOldest()
+// expire removes the entries of one shard that are no longer needed.
+func (h *handledChats) expire(shard int, clock int64) {
+	h.chats.DeleteIf(shard, func(c *handledChat) bool { return c.closedAt <= clock-h.chatWindow })
+	h.byPerson.DeleteIf(shard, func(l *chatLink) bool { return l.closedAt <= clock-h.linkWindow })
+}
+
+// edit returns the chat with the given key for writing, or nil if it is unknown.
+func (h *handledChats) edit(key uint64, clock int64) *handledChat {
+	if c, ok := h.chats.Get(handledKey(key)); !ok || c.closedAt <= clock-h.chatWindow {
+		return nil
 	}
-	for n := 0; n < maxExpiredPerCall && h.byPerson.Len() > 0 && h.byPerson.Oldest() <= clock-h.linkWindow; n++ {
-		h.byPerson.DropOldest()
-	}
+	c, _ := h.chats.Put(handledKey(key))
+	return c
 }
 
 // closeHandled remembers chat i if it is about to close as contained or resolved. The argument contact is
@@ -69,32 +83,34 @@ func (t *State) closeHandled(f *Fact, i uint32, outcome Outcome, contact contact
 		return
 	}
 	if !isHandled(outcome) {
-		h.chats.Delete(key) // later ratings belong to this chat, and not to an earlier chat with the same ID
+		h.chats.Delete(handledKey(key)) // later ratings belong to this chat, and not to an earlier chat with the same ID
 		return
 	}
 	vote, _, _ := t.ratings.csat.Get(key)
-	closed := handledChat{session: c.session, thumbs: int32(c.positive - c.negative), pair: c.pair, badCSAT: isBadCSAT(vote.score)}
+	closed := handledChat{
+		closedAt: t.clock, session: c.session, thumbs: int32(c.positive - c.negative), pair: c.pair, badCSAT: isBadCSAT(vote.score),
+	}
 	if cameBack {
 		closed.cameBackAt = t.clock
 	}
 	if closed.ratedBadly() {
-		closed.report(f, t.clock, 1)
+		closed.report(f, 1)
 	}
-	*h.chats.Touch(key, t.clock, t.clock) = closed
-	if contact.nextStart == 0 && contact.person != (table.Key{}) {
-		*h.byPerson.Touch(contact.person.Hi, t.clock, t.clock) = key
+	if h.chats.Len() >= t.ratings.max {
+		h.chats.Delete(handledKey(key))
+		return
 	}
-	for h.chats.Len() > t.ratings.max {
-		h.chats.DropOldest()
-	}
-	for h.byPerson.Len() > t.ratings.max {
-		h.byPerson.DropOldest()
+	stored, _ := h.chats.Put(handledKey(key))
+	*stored = closed
+	if contact.nextStart == 0 && contact.person != (table.Key{}) && h.byPerson.Len() < t.ratings.max {
+		link, _ := h.byPerson.Put(contact.person)
+		*link = chatLink{key, t.clock}
 	}
 }
 
 // report adds the chat to the numbers of badly rated chats, or subtracts it.
-func (c *handledChat) report(f *Fact, closedAt int64, chats int) {
-	f.BadRatings = append(f.BadRatings, BadRating{Pair: c.pair, At: closedAt, Chats: chats})
+func (c *handledChat) report(f *Fact, chats int) {
+	f.BadRatings = append(f.BadRatings, BadRating{Pair: c.pair, At: c.closedAt, Chats: chats})
 	if c.cameBackAt != 0 {
 		f.BadRatings = append(f.BadRatings, BadRating{Pair: c.pair, CameBack: true, At: c.cameBackAt, Chats: chats})
 	}
@@ -103,16 +119,15 @@ func (c *handledChat) report(f *Fact, closedAt int64, chats int) {
 // followHandled is called when the event has assigned a new chat to a person. It records a repeat
 // contact for the person's previous chat.
 func (t *State) followHandled(f *Fact, person table.Key) {
-	key, linkedAt, linked := t.handled.byPerson.Get(person.Hi)
-	if !linked {
-		return
-	}
-	t.handled.byPerson.Delete(person.Hi)
 	if !isHandled(f.Recontacts) {
 		return
 	}
-	c, closedAt := t.handled.chats.Edit(key)
-	if c == nil || closedAt != linkedAt { // another chat has used the ID since
+	link, ok := t.handled.byPerson.Get(person)
+	if !ok {
+		return
+	}
+	c := t.handled.edit(link.key, t.clock)
+	if c == nil || c.closedAt != link.closedAt || c.cameBackAt != 0 { // another chat may have used the ID since
 		return
 	}
 	c.cameBackAt = t.clock
@@ -123,17 +138,17 @@ func (t *State) followHandled(f *Fact, person table.Key) {
 
 // rateHandled applies a rating to the closed chat with the given key, if that chat was contained or resolved.
 func (t *State) rateHandled(f *Fact, key uint64, rate func(*handledChat)) {
-	c, closedAt := t.handled.chats.Edit(key)
-	if c == nil || closedAt <= t.clock-t.handled.chatWindow {
+	c := t.handled.edit(key, t.clock)
+	if c == nil {
 		return
 	}
 	wasBad := c.ratedBadly()
 	rate(c)
 	switch isBad := c.ratedBadly(); {
 	case isBad && !wasBad:
-		c.report(f, closedAt, 1)
+		c.report(f, 1)
 	case wasBad && !isBad:
-		c.report(f, closedAt, -1)
+		c.report(f, -1)
 	}
 }
 
@@ -159,13 +174,17 @@ func thumbsOf(r event.Rating) int32 {
 // freeze takes a snapshot and returns a function that writes it.
 func (h *handledChats) freeze() func(*codec.Writer) {
 	chats := h.chats.Freeze(func(w *codec.Writer, c *handledChat) {
+		w.Int(c.closedAt)
 		w.Int(c.cameBackAt)
 		w.Uint(uint64(c.session))
 		w.Int(int64(c.thumbs))
 		w.Uint(uint64(c.pair))
 		w.Bool(c.badCSAT)
 	})
-	byPerson := h.byPerson.Freeze(func(w *codec.Writer, key *uint64) { w.Word(*key) })
+	byPerson := h.byPerson.Freeze(func(w *codec.Writer, l *chatLink) {
+		w.Word(l.key)
+		w.Int(l.closedAt)
+	})
 	return func(w *codec.Writer) {
 		chats(w)
 		byPerson(w)
@@ -175,6 +194,7 @@ func (h *handledChats) freeze() func(*codec.Writer) {
 // loadHandled restores the output of handledChats.freeze.
 func (t *State) loadHandled(r *codec.Reader) {
 	t.handled.chats.Restore(r, func(r *codec.Reader, c *handledChat) {
+		c.closedAt = r.Int()
 		c.cameBackAt = r.Int()
 		c.session = uint32(r.Uint())
 		c.thumbs = int32(r.Int())
@@ -184,5 +204,5 @@ func (t *State) loadHandled(r *codec.Reader) {
 			r.Fail()
 		}
 	})
-	t.handled.byPerson.Restore(r, func(r *codec.Reader, key *uint64) { *key = r.Word() })
+	t.handled.byPerson.Restore(r, func(r *codec.Reader, l *chatLink) { *l = chatLink{r.Word(), r.Int()} })
 }

@@ -94,7 +94,7 @@ func (r *Eraser) Erase(bot, channel, user string) (e Erased) {
 	if t.users.persons.Delete(key) {
 		e.Persons++
 	}
-	t.handled.byPerson.Delete(key.Hi)
+	t.handled.byPerson.Delete(key)
 	for _, i := range r.renamed[key] {
 		c, _ := t.contacts.Put(t.contactKey(i))
 		c.person = table.Key{}

@@ -98,7 +98,6 @@ func (t *State) Advance(stored int64) *Fact {
 	}
 	t.clock = max(t.clock, stored)
 	t.ratings.advance(t.clock)
-	t.handled.expire(t.clock)
 	t.segments.expire(t.clock - t.ratings.window)
 	for n := 0; n < maxExpiredPerCall && t.ended.Len() > 0 && t.clock-t.ended.Oldest() > reorderWindow; n++ {
 		t.ended.DropOldest()
@@ -107,7 +106,9 @@ func (t *State) Advance(stored int64) *Fact {
 		return nil
 	}
 	f := t.reset(&t.none)
-	t.users.advance(t.clock)
+	if shard, swept := t.users.advance(t.clock); swept {
+		t.handled.expire(shard, t.clock)
+	}
 	f.Days = t.days.advance(t.clock, f.Days)
 	for _, e := range t.chats.takeDue(t.clock) {
 		t.remove(f, e.chat, ReasonIdle, 0)

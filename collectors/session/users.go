@@ -104,8 +104,8 @@ func (u *users) due(clock int64) bool { return hourOf(clock) != u.hour || u.swee
 // advance moves the rolling windows to the current hour of stream time, and deletes some expired
 // users. The deletion is spread out so that it never stalls event processing. Each call scans at
 // most one shard of the users and persons tables. A full scan takes about a day, or longer if there
-// are few messages.
-func (u *users) advance(clock int64) {
+// are few messages. If it has scanned a shard, advance returns its index and true.
+func (u *users) advance(clock int64) (shard int, swept bool) {
 	hour := hourOf(clock)
 	if hour != u.hour {
 		for i := range u.groups {
@@ -123,13 +123,16 @@ func (u *users) advance(clock int64) {
 		}
 		u.hour = hour
 	}
-	if u.sweep > 0 {
-		u.known.DeleteIf(int(u.next), u.expired)
-		u.persons.DeleteIf(int(u.next), u.personExpired)
-		u.pastMidnight.DeleteIf(int(u.next), u.pastMidnightExpired)
-		u.next = (u.next + 1) % uint32(u.known.Shards())
-		u.sweep--
+	if u.sweep == 0 {
+		return 0, false
 	}
+	shard = int(u.next)
+	u.known.DeleteIf(shard, u.expired)
+	u.persons.DeleteIf(shard, u.personExpired)
+	u.pastMidnight.DeleteIf(shard, u.pastMidnightExpired)
+	u.next = (u.next + 1) % uint32(u.known.Shards())
+	u.sweep--
+	return shard, true
 }
 
 // expired reports whether a user has been inactive for the whole retention period. An expired user

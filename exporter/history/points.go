@@ -2,7 +2,6 @@ package history
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
@@ -48,22 +47,36 @@ func writePoints(totals, steps *codec.Writer, points []Point, last Step) {
 // groupByCell returns the points of each cell, in the order of the file. It merges the points that have the same cell
 // and step, and drops those that change nothing.
 func groupByCell(points []Point) (cells [][]Point) {
-	sizes := map[uint64]int{}
-	for _, p := range points {
-		sizes[p.cell]++
+	type bucket struct {
+		cell       uint64
+		start, end int
 	}
-	order, next, size := slices.Sorted(maps.Keys(sizes)), make(map[uint64]int, len(sizes)), 0
-	for _, cell := range order {
-		next[cell] = size
-		size += sizes[cell]
+	var buckets []bucket
+	indexes, bucketOf := map[uint64]int32{}, make([]int32, len(points))
+	for i, p := range points {
+		index, ok := indexes[p.cell]
+		if !ok {
+			index = int32(len(buckets))
+			indexes[p.cell] = index
+			buckets = append(buckets, bucket{cell: p.cell})
+		}
+		bucketOf[i] = index
+		buckets[index].end++
 	}
-	sorted := make([]Point, size)
-	for _, p := range slices.Backward(points) { // a Recorder appends in the order of time, which leaves little to sort
-		sorted[next[p.cell]] = p
-		next[p.cell]++
+	size := 0
+	for i := range buckets {
+		size += buckets[i].end
+		buckets[i].start, buckets[i].end = size, size
 	}
-	for _, cell := range order {
-		if merged := mergeSteps(sorted[next[cell]-sizes[cell] : next[cell]]); len(merged) > 0 {
+	grouped := make([]Point, len(points))
+	for i, p := range points { // a Recorder appends in the order of time, so filling backward leaves little to sort
+		b := &buckets[bucketOf[i]]
+		b.start--
+		grouped[b.start] = p
+	}
+	slices.SortFunc(buckets, func(a, b bucket) int { return cmp.Compare(a.cell, b.cell) })
+	for _, b := range buckets {
+		if merged := mergeSteps(grouped[b.start:b.end]); len(merged) > 0 {
 			cells = append(cells, merged)
 		}
 	}

@@ -133,7 +133,11 @@ func (r *Recorder) endStep(next int64) {
 
 // startDay opens a day whose range starts at from, and whose first step includes the time first.
 func (r *Recorder) startDay(from, first int64) {
+	before := r.day
 	r.day = &Day{}
+	if before != nil { // days are similar, and growing these lists would take a third of the time
+		r.day.Changes, r.day.Visits = make([]Point, 0, len(before.Changes)*9/8), make([]Point, 0, len(before.Visits)*9/8)
+	}
 	if from < r.lack.until {
 		r.day.KnownSince = r.lack.knownSince
 	}

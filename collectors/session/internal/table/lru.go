@@ -30,17 +30,6 @@ func (l *LRU[V]) Get(k uint64) (v V, at int64, ok bool) {
 	return r.val, r.at, true
 }
 
-// Edit returns a pointer to the value of k and when it was last touched, without touching it. The pointer
-// is nil if k is absent, and is valid until the next call.
-func (l *LRU[V]) Edit(k uint64) (v *V, at int64) {
-	i := l.keyed.Get(k)
-	if i == 0 {
-		return nil, 0
-	}
-	r := l.keyed.Edit(i)
-	return &r.val, r.at
-}
-
 // Touch marks k as most recently used at the given time, and returns a pointer to its value. The
 // last argument is an expiry cutoff: if k is new, or was last touched at or before the cutoff, its
 // value is reset to zero. The pointer is valid until the next call.
