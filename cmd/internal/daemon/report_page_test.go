@@ -1,9 +1,11 @@
 package daemon
 
 import (
+	"context"
 	"log/slog"
 	"runtime/debug"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -15,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
-	"github.com/bot-exporter/bot-exporter/exporter/web"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestReplayForAReportIsLimited(t *testing.T) {
@@ -35,39 +37,44 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 			`"data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`))
 		require.NoError(t, err)
 	}
-	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
+	dir, logged := t.TempDir(), &proctest.Output{}
+	log := slog.New(slog.NewTextHandler(logged, nil))
+	store, err := storage.Open(storage.Config{Dir: dir})
 	require.NoError(t, err)
 	defer store.Close()
-	engine, err := exporter.New(config.Defaults(), store, slog.New(slog.DiscardHandler))
+	engine, err := exporter.New(config.Defaults(), store, log)
 	require.NoError(t, err)
 
-	replay := func(limit uint64, from, to string) (read uint64, err error) {
-		period, err := report.ParsePeriod(from, to, time.Now().Add(time.Second), time.UTC)
+	ctx, stop := context.WithCancel(t.Context())
+	source, err := jetstream.NewSource(nc, jetstream.Options{Stream: "EVENTS"})
+	require.NoError(t, err)
+	ended := make(chan error)
+	go func() { ended <- engine.Run(ctx, source) }()
+	defer func() {
+		stop()
+		require.NoError(t, <-ended)
+	}()
+
+	// replayed returns the number of messages that were replayed for a report. The report must succeed either way.
+	replayed := func(limit uint64, from string) (read uint64) {
+		period, err := report.ParsePeriod(from, "", time.Now().Add(time.Second), time.UTC)
 		require.NoError(t, err)
-		s := streamReports{engine, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, limit}
-		_, err = s.make(t.Context(), report.Options{Period: period}, func(done, _ uint64) { read = done })
-		return read, err
+		stream := &streamReader{engine, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, limit}
+		h := historyReports{engine, dir, stream, newHistoryFill(engine, store, stream, log), log}
+		require.NoError(t, h.waitForEvents(t.Context(), func(_, _ uint64) {}))
+		r, err := h.make(t.Context(), report.Options{Period: period}, func(done, _ uint64) { read = done })
+		require.NoError(t, err)
+		var csv strings.Builder
+		require.NoError(t, r.CSV(&csv))
+		require.Contains(t, csv.String(), "Messages,Messages,count,10,")
+		return read
 	}
-	t.Run("a stream at the limit is read", func(t *testing.T) {
-		read, err := replay(events, "1d", "")
-		require.NoError(t, err)
-		require.EqualValues(t, events, read)
-	})
-	t.Run("a larger stream is refused without reading it", func(t *testing.T) {
-		read, err := replay(events-1, "1d", "")
-		require.ErrorAs(t, err, new(*web.ReportError))
-		require.ErrorContains(t, err, "holds 10 events, and this page reads at most 9. Start the exporter with --prometheus.url")
-		require.Zero(t, read)
-	})
-	t.Run("reading stops after the period", func(t *testing.T) {
-		read, err := replay(events, "30d", "20d")
-		require.ErrorIs(t, err, web.ErrNoReportData)
-		require.Zero(t, read)
-	})
+	t.Run("a long period is not replayed", func(t *testing.T) { require.Zero(t, replayed(events, "1d")) })
+	t.Run("a stream at the limit is replayed", func(t *testing.T) { require.EqualValues(t, events, replayed(events, "61m")) })
+	t.Run("a larger stream is not read", func(t *testing.T) { require.Zero(t, replayed(events-1, "61m")) })
 	t.Run("reading stops near the memory limit", func(t *testing.T) {
 		defer debug.SetMemoryLimit(debug.SetMemoryLimit(1 << 20))
-		_, err := replay(events, "1d", "")
-		require.ErrorAs(t, err, new(*web.ReportError))
-		require.ErrorContains(t, err, "Not enough memory")
+		replayed(events, "61m")
+		require.Contains(t, logged.String(), errNotEnoughMemory.Error())
 	})
 }

@@ -1,0 +1,218 @@
+package main
+
+import (
+	"encoding/json"
+	"math/rand/v2"
+	"net/http"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"slices"
+	"strconv"
+	"syscall"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+// pastDays is a user message every few minutes, from 30 days ago until the day before yesterday.
+type pastDays struct {
+	t        *testing.T
+	zone     *time.Location
+	random   *rand.Rand
+	messages []embedded.Message
+	users    []string // of each message
+}
+
+func newPastDays(t *testing.T, zone string) *pastDays {
+	testutil.Slow(t)
+	p := &pastDays{t: t, random: rand.New(rand.NewPCG(1, 2))}
+	var err error
+	p.zone, err = time.LoadLocation(zone)
+	require.NoError(t, err)
+	for at := p.day(0).Add(time.Second / 2); at.Before(p.day(29)); at = at.Add(time.Duration(1+p.random.IntN(900)) * time.Second) {
+		id := strconv.Itoa(len(p.messages))
+		e := event.New(event.MessageUser, "/shop", id, at)
+		e.Bot, e.Channel, e.Chat, e.User = "shop", "web", id, strconv.Itoa(p.random.IntN(1500))
+		p.messages = append(p.messages, embedded.Message{Subject: "bot.events.shop.web", Stored: at, Data: e.AppendJSON(nil, "")})
+		p.users = append(p.users, e.User)
+	}
+	return p
+}
+
+var today = time.Now() // read once, in case a test runs at midnight
+
+func (p *pastDays) day(n int) time.Time {
+	year, month, day := today.In(p.zone).Date()
+	return time.Date(year, month, day-30+n, 0, 0, 0, 0, p.zone)
+}
+
+// broker starts a NATS server whose stream has the messages before a day. It returns the flag that selects the server,
+// and the number of messages.
+func (p *pastDays) broker(beforeDay float64) (flag string, messages uint64) {
+	end := p.day(0).Add(time.Duration(beforeDay * float64(24*time.Hour)))
+	n, _ := slices.BinarySearchFunc(p.messages, end, func(m embedded.Message, t time.Time) int { return m.Stored.Compare(t) })
+	server, err := embedded.Start(p.t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: p.t.TempDir(), NoSync: true})
+	require.NoError(p.t, err)
+	p.t.Cleanup(func() { require.NoError(p.t, server.Close()) })
+	settings := jetstream.StreamSettings{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}, MaxAge: 60 * 24 * time.Hour}
+	require.NoError(p.t, server.Restore(p.t.Context(), settings.Config(), slices.Values(p.messages[:n])))
+	return "--nats.url=" + server.URL(), uint64(n)
+}
+
+// count counts the messages and the users of some days.
+func (p *pastDays) count(first, last int) map[string]float64 {
+	counts, lastSeen := map[string]float64{"Chats": 0, "Unique users (in period)": 0, "New users (in period)": 0}, map[string]time.Time{}
+	for i, m := range p.messages {
+		before, known := lastSeen[p.users[i]]
+		lastSeen[p.users[i]] = m.Stored
+		if m.Stored.Before(p.day(first)) || !m.Stored.Before(p.day(last+1)) {
+			continue
+		}
+		counts["Chats"]++
+		if before.Before(p.day(first)) {
+			counts["Unique users (in period)"]++
+		}
+		if !known {
+			counts["New users (in period)"]++
+		}
+	}
+	return counts
+}
+
+func (p *pastDays) requireCounts(report string, first, last int) {
+	p.t.Helper()
+	var rows []struct {
+		Module, KPI string
+		Value       float64
+	}
+	require.NoError(p.t, json.Unmarshal([]byte(report), &rows), report)
+	want, got := p.count(first, last), map[string]float64{}
+	for _, row := range rows {
+		if _, ok := want[row.KPI]; ok || row.Module == "Warnings" {
+			got[row.KPI] = row.Value
+		}
+	}
+	require.Equal(p.t, want, got, "days %d to %d", first, last)
+}
+
+func (p *pastDays) query(first, last int) string {
+	return "/report?from=" + p.day(first).Format(time.DateOnly) + "&to=" + p.day(last).Format(time.DateOnly)
+}
+
+// checkPage compares the page with the count, for all days and for random periods.
+func (p *pastDays) checkPage(d *serverProcess) {
+	p.t.Helper()
+	for i := range 6 {
+		first, last := 0, 28
+		if i > 0 {
+			first = p.random.IntN(29)
+			last = first + p.random.IntN(29-first)
+		}
+		status, report := d.Get(p.query(first, last) + "&format=json")
+		require.Equal(p.t, http.StatusOK, status, report)
+		p.requireCounts(report, first, last)
+	}
+}
+
+// Each round has a longer copy of the stream. The exporter writes a checkpoint and the finished days as soon as it has
+// caught up, so the kill races with those writes.
+func TestHistoryEqualsTheEventsAfterKillsARestoreAndNewSettings(t *testing.T) {
+	p, dir := newPastDays(t, "Asia/Kolkata"), t.TempDir()
+	flags := []string{"--time.zone=Asia/Kolkata", "--storage.path=" + dir}
+	backup := filepath.Join(t.TempDir(), "backup.tar")
+	for round, day := range []float64{2.3, 5.1, 5.7, 9.9, 14.5, 20.2, 24.4} {
+		broker, n := p.broker(day)
+		d := startServe(t, append(flags, broker)...)
+		d.waitForSequence(n)
+		switch round {
+		case 3:
+			require.Zero(t, d.Stop(syscall.SIGTERM))
+			code, archive, text := runProgram(t, "", "checkpoint", "backup", "--storage.path="+dir)
+			require.Zero(t, code, text)
+			require.NoError(t, os.WriteFile(backup, []byte(archive), 0o600))
+		case 4:
+			d.Kill()
+			require.NoError(t, os.RemoveAll(dir))
+			code, _, text := runProgram(t, "", "checkpoint", "restore", backup, "--storage.path="+dir)
+			require.Zero(t, code, text)
+			flags = append(flags, "--config.file="+writeTempFile(t, "config.yml", "users: {windows: [2d]}\nchats: {idle_timeout: 5m}\n"))
+		default:
+			d.Kill()
+		}
+	}
+	broker, n := p.broker(30)
+	d := startServe(t, append(flags, broker)...)
+	d.waitForSequence(n)
+	p.checkPage(d)
+	require.NotContains(t, d.Err.String(), "filled the report history")
+	require.Zero(t, d.Stop(syscall.SIGTERM))
+
+	t.Run("the command reads the history of a stopped exporter", func(t *testing.T) {
+		code, report, text := runProgram(t, "", "report", "--storage.path="+dir, "--nats.url=nats://"+proctest.Loopback()+":1", "--format=json",
+			"--from="+p.day(3).Format(time.DateOnly), "--to="+p.day(12).Format(time.DateOnly))
+		require.Zero(t, code, text)
+		p.requireCounts(report, 3, 12)
+	})
+	t.Run("damage is reported", func(t *testing.T) {
+		files, err := filepath.Glob(filepath.Join(dir, "checkpoints", "history", p.day(4).Format(time.DateOnly)+"*"))
+		require.NoError(t, err)
+		require.NoError(t, os.Truncate(files[0], 100))
+		code, listed, _ := runProgram(t, "", "checkpoint", "verify", dir)
+		require.Equal(t, 1, code)
+		require.Contains(t, listed, files[0]+": the file is damaged")
+		d := startServe(t, append(flags, broker)...)
+		d.Ready()
+		_, page := d.Get(p.query(3, 12))
+		require.Contains(t, page, "is missing, so the totals for that time are too low")
+		require.Contains(t, d.Err.String(), "failed to read report history")
+	})
+}
+
+func TestPageIsRightAfterTheTimeZoneHasChanged(t *testing.T) {
+	p, dir := newPastDays(t, "America/St_Johns"), t.TempDir()
+	broker, n := p.broker(10.5)
+	d := startServe(t, "--storage.path="+dir, broker)
+	d.waitForSequence(n)
+	require.Zero(t, d.Stop(syscall.SIGTERM))
+	broker, n = p.broker(30)
+	d = startServe(t, "--storage.path="+dir, broker, "--time.zone=America/St_Johns")
+	d.waitForSequence(n)
+	p.checkPage(d)
+}
+
+func TestHistoryIsFilledOnceAfterEachUpgrade(t *testing.T) {
+	p, dir := newPastDays(t, "Europe/Rome"), t.TempDir()
+	released := proctest.BuildRelease(t, "2a2225f3", t.TempDir()) // the last release without a history
+	flags := []string{"--time.zone=Europe/Rome", "--storage.path=" + dir}
+	for round, day := range []float64{6.5, 12.5, 17.2, 17.6, 17.8, 25.5, 30} {
+		broker, n := p.broker(day)
+		var d *serverProcess
+		isRelease := round%2 == 0 && round < 6
+		if isRelease {
+			d = waitForListener(t, proctest.Start(t, exec.Command(released, append(flags, broker, "--web.listen-address=127.0.0.1:0")...)))
+		} else {
+			d = startServe(t, append(flags, broker)...)
+		}
+		d.waitForSequence(n)
+		require.EqualValues(t, n, d.value("bot_events_total"))
+		status, page := d.Get(p.query(1, 2)) // waits for the fill
+		require.Equal(t, http.StatusOK, status, page)
+		if day == 30 {
+			p.checkPage(d)
+		}
+		require.Zero(t, d.Stop(syscall.SIGTERM))
+		if day == 30 {
+			require.NotContains(t, d.Err.String(), "filled the report history")
+		} else if !isRelease {
+			require.Contains(t, d.Err.String(), "filled the report history")
+		}
+	}
+}

@@ -1,0 +1,94 @@
+package exporter
+
+import (
+	"errors"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// messagesOfDays returns simulated messages that end on the fourth day.
+func messagesOfDays() (list []stream.Message) {
+	start := time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC)
+	for at, e := range simulate.New(simulate.Config{Seed: 1, Start: start, ChatsPerHour: 2}).Until(start.Add(82 * time.Hour)) {
+		list = append(list, stream.Message{Seq: uint64(len(list) + 1), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")})
+	}
+	return list
+}
+
+// historyAfter counts the messages, stops, and returns the contents of the whole history by file name.
+func historyAfter(t *testing.T, messages []stream.Message, store Store, days func() []history.File) map[string]string {
+	t.Helper()
+	r := run(t, testConfig(), newBroker(messages), store)
+	r.waitLive(messages[len(messages)-1].Seq)
+	require.NoError(t, r.close())
+	unstored, _ := r.UnstoredHistory(time.Unix(0, 0))
+	contents := map[string]string{}
+	for _, f := range history.Select(append(unstored, days()...)) {
+		data, err := f.Read()
+		require.NoError(t, err)
+		contents[f.Name()] = string(data)
+	}
+	return contents
+}
+
+func (s *memoryStore) storedDays() []history.File {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return slices.Clone(s.days)
+}
+
+func TestHistorySurvivesFailuresOfTheStore(t *testing.T) {
+	t.Parallel()
+	messages, steady := messagesOfDays(), &memoryStore{}
+	want := historyAfter(t, messages, steady, steady.storedDays)
+	require.Len(t, steady.days, 3)
+	failure := errors.New("disk failure")
+	for name, store := range map[string]*memoryStore{"checkpoints fail": {saveErr: failure}, "history files fail": {dayErr: failure}} {
+		t.Run(name, func(t *testing.T) {
+			part := messages[:len(messages)*2/3]
+			r := run(t, testConfig(), newBroker(part), store)
+			r.waitLive(uint64(len(part)))
+			require.ErrorIs(t, r.close(), store.saveErr)
+			require.Empty(t, store.days, "a day must not be stored before a checkpoint has finished it")
+			require.Contains(t, r.log.String(), "disk failure")
+
+			store.saveErr, store.dayErr = nil, nil
+			require.Equal(t, want, historyAfter(t, messages, store, store.storedDays))
+			require.Len(t, store.days, 3)
+		})
+	}
+}
+
+func TestEraseAndRekeyKeepTheOpenDay(t *testing.T) {
+	t.Parallel()
+	cfg := testConfig()
+	store, users := storeWithHistory(t, cfg)
+	want, ok := store.newest().historySection()
+	require.True(t, ok)
+	_, err := Erase(cfg, store, users, noopBegin)
+	require.NoError(t, err)
+	_, err = Rekey(cfg, store, func() ([16]byte, string, error) { return [16]byte{1}, "new", nil })
+	require.NoError(t, err)
+	got, _ := store.newest().historySection()
+	require.Equal(t, want, got)
+}
+
+func TestUnreadableHistoryInACheckpointDoesNotStopCounting(t *testing.T) {
+	t.Parallel()
+	messages, store := messagesOfDays(), &memoryStore{}
+	historyAfter(t, messages[:100], store, store.storedDays)
+	sections := store.newest().Raw
+	sections[len(sections)-1].Version++
+	r := run(t, testConfig(), newBroker(messages), store)
+	r.waitLive(uint64(len(messages)))
+	r.requireState(oracle(testConfig(), messages))
+	require.Contains(t, r.log.String(), "failed to restore the report history")
+	require.Equal(t, messages[99].Time, r.HistoryMissedUntil())
+}
