@@ -44,7 +44,9 @@ func TestCheckpointTriggers(t *testing.T) {
 	r.waitLive(5000)
 	require.NoError(t, r.close())
 	require.EqualValues(t, 5000, store.newest().Seq)
-	require.Equal(t, encodeSections(oracle(testConfig(), all).Sections()), store.newest().Raw)
+	section, hasHistory := store.newest().historySection()
+	require.True(t, hasHistory)
+	require.Equal(t, append(encodeSections(oracle(testConfig(), all).Sections()), section), store.newest().Raw)
 	require.Positive(t, store.newest().Size)
 
 	tries := store.attempts()

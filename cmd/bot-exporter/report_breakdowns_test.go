@@ -27,7 +27,8 @@ func breakdownValues(t *testing.T, flags ...string) map[string]float64 {
 	require.NoError(t, json.Unmarshal([]byte(text), &rows))
 	values := map[string]float64{}
 	for _, row := range rows {
-		if name, _, isItem := strings.Cut(row.KPI, ": "); isItem && strings.Contains(name, ", ") && row.Value != nil {
+		if name, _, isItem := strings.Cut(row.KPI, ": "); isItem && strings.Contains(name, ", ") && row.Value != nil &&
+			!strings.HasSuffix(name, " (in period)") { // Prometheus has only rolling windows
 			values[row.KPI] = *row.Value
 		}
 	}

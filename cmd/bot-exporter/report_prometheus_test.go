@@ -72,8 +72,8 @@ func TestReportHandlesGapsInPrometheusData(t *testing.T) {
 		flags          string
 		wantText, rows string
 	}{
-		"gap in the previous period":     {[]string{"--from=2026-03-10T06:00:00Z"}, "--from=2026-03-11 --to=2026-03-12", "The report has no comparison with the previous period, because Prometheus has no data before 10 March 2026, 06:00.", "23 –"},
-		"gap at the start of the period": {[]string{"--from=2026-03-12T06:00:00Z"}, "--from=2026-03-11 --to=2026-03-12", "The report has no comparison with the previous period, because Prometheus has no data before 12 March 2026, 06:00.", "12 –"},
+		"gap in the previous period":     {[]string{"--from=2026-03-10T06:00:00Z"}, "--from=2026-03-11 --to=2026-03-12", "The report has no comparison with the previous period, because Prometheus has no data before 10 March 2026, 06:00.", "23"},
+		"gap at the start of the period": {[]string{"--from=2026-03-12T06:00:00Z"}, "--from=2026-03-11 --to=2026-03-12", "The report has no comparison with the previous period, because Prometheus has no data before 12 March 2026, 06:00.", "12"},
 		"gap at the end of the period":   {[]string{"--until=2026-03-12T06:00:00Z"}, "--from=2026-03-11 --to=2026-03-12", "The previous period is 9 March 2026, 00:00 to 10 March 2026, 06:0", "11 9 +22%"},
 		"gap of most of a day":           {[]string{"--until=2026-03-11T06:00:00Z", "--from=2026-03-11T22:00:00Z"}, "--from=2026-03-11 --to=2026-03-12", "The previous period is 9 to 10 March 2026.", "23 19 +21%"},
 		"gap at the end of a day": {[]string{"--until=2026-03-11T18:00:00Z", "--from=2026-03-12T00:10:00Z"}, "--from=2026-03-11 --to=2026-03-12 --by=day",
@@ -161,7 +161,7 @@ func TestReportWorksBehindAQueryFrontend(t *testing.T) {
 		}
 		return ""
 	})
-	for by, last := range map[string]string{"": "63 –", "day": "2026-03-13 13 –"} {
+	for by, last := range map[string]string{"": "63", "day": "2026-03-13 13"} {
 		t.Run("by="+by, func(t *testing.T) {
 			_, rows := runReport(t, "User messages", "--from=2026-02-13", "--to=2026-03-15", "--by="+by, "--prometheus.url="+limited)
 			require.Equal(t, last, rows[len(rows)-1])

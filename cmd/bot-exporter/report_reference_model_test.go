@@ -467,7 +467,8 @@ func TestReportMatchesTheReferenceModel(t *testing.T) {
 	require.NoError(t, json.Unmarshal([]byte(out), &rows))
 	used := map[string]bool{}
 	for _, r := range rows {
-		parts := rowName.FindStringSubmatch(r.KPI)
+		// The period is one day, so its users are those of the rolling window.
+		parts := rowName.FindStringSubmatch(strings.Replace(r.KPI, " (in period)", " (last 1d)", 1))
 		name := parts[1]
 		rule := kpiRules[name]
 		require.NotNil(t, rule, "add %q to kpiRules", r.KPI)

@@ -3,6 +3,7 @@ package main
 import (
 	"encoding/csv"
 	"fmt"
+	"maps"
 	"math"
 	"net/http"
 	"net/http/httptest"
@@ -52,6 +53,7 @@ func TestReportFromPrometheusApproximatesReportFromEvents(t *testing.T) {
 		code, params, text := runProgram(t, "", append(flags, "--prometheus.url="+p.URL())...)
 		require.Equal(t, 0, code, text)
 		exact, estimated := parseReportCSV(t, fromEvents), parseReportCSV(t, params)
+		maps.DeleteFunc(exact, func(row string, _ float64) bool { return strings.Contains(row, " (in period)") }) // not in Prometheus
 		require.InDelta(t, len(exact), len(estimated), 0.02*float64(len(exact)), "only rare events that fall between two samples may be missing")
 		for row, want := range exact {
 			have, ok := estimated[row]

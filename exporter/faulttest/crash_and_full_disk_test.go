@@ -26,6 +26,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -99,6 +100,7 @@ func (b *broker) replay(cfg config.Config) []codec.Section {
 	_, err = source.Open(b.t.Context(), stream.Position{})
 	require.NoError(b.t, err)
 	set, decoder := collectors.New(cfg.KPIs), event.NewDecoder(cfg.Events)
+	recorder := history.NewRecorder(set, cfg.KPIs.Session.Location)
 	var e event.Event
 	for last := 0; last < b.sent; {
 		batch, err := source.Next(b.t.Context())
@@ -113,7 +115,7 @@ func (b *broker) replay(cfg config.Config) []codec.Section {
 			set.Apply(m.Time, &e, reject)
 		}
 	}
-	return set.Sections()
+	return append(set.Sections(), recorder.Section())
 }
 
 // scrapeContinuously scrapes /metrics in the background, also across restarts, and fails the test

@@ -46,19 +46,6 @@ var (
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// The options are constant and valid, so neither constructor can fail.
-var (
-	compressor = sync.OnceValue(func() *zstd.Encoder {
-		e, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest),
-			zstd.WithWindowSize(1<<17), zstd.WithEncoderCRC(false), zstd.WithAllLitEntropyCompression(true))
-		return e
-	})
-	decompressor = sync.OnceValue(func() *zstd.Decoder {
-		d, _ := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(MaxFileSize))
-		return d
-	})
-)
-
 // file returns d as a File, which is encoded when it is first read. d must not change afterward.
 func (d *Day) file() File {
 	return File{Label: d.Label, Read: sync.OnceValues(func() ([]byte, error) { return d.encode(), nil })}
@@ -70,11 +57,13 @@ func (d *Day) encode() []byte {
 
 // assemble returns a file with the given uncompressed blocks.
 func assemble(l Label, blocks [3][]byte) []byte {
+	compressor, _ := zstd.NewWriter(nil, zstd.WithEncoderConcurrency(1), zstd.WithEncoderLevel(zstd.SpeedFastest), // the options are valid
+		zstd.WithWindowSize(1<<17), zstd.WithEncoderCRC(false), zstd.WithAllLitEntropyCompression(true))
 	w := codec.NewWriter(nil)
 	w.Raw(binary.LittleEndian.AppendUint32([]byte(magic), formatVersion))
 	w.String(l.Name())
 	for _, block := range blocks {
-		w.String(string(compressor().EncodeAll(block, nil)))
+		w.String(string(compressor.EncodeAll(block, nil)))
 	}
 	return binary.LittleEndian.AppendUint32(w.Bytes(), crc32.Checksum(w.Bytes(), castagnoli))
 }
@@ -159,6 +148,7 @@ func splitBlocks(l Label, data []byte) (blocks [3][]byte, err error) {
 
 // Decoder decodes files. The zero value is ready for use.
 type Decoder struct {
+	zstd   *zstd.Decoder
 	day    Day
 	series []byte // the compressed block that day.Series comes from, which the next file often repeats
 	totals []byte
@@ -176,6 +166,9 @@ func (d *Decoder) Decode(f File, withSteps bool) (*Day, error) {
 	if err != nil {
 		return nil, err
 	}
+	if d.zstd == nil {
+		d.zstd, _ = zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(MaxFileSize)) // the options are valid
+	}
 	d.day.Label = f.Label
 	if err := d.decodeBlocks(blocks, withSteps); err != nil {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, err)
@@ -186,12 +179,12 @@ func (d *Decoder) Decode(f File, withSteps bool) (*Day, error) {
 func (d *Decoder) decodeBlocks(blocks [3][]byte, withSteps bool) (err error) {
 	if d.series == nil || !bytes.Equal(blocks[0], d.series) {
 		d.series = nil
-		if d.day.Series, err = decodeSeries(blocks[0]); err != nil {
+		if d.day.Series, err = d.decodeSeries(blocks[0]); err != nil {
 			return err
 		}
 		d.series = blocks[0]
 	}
-	if d.totals, err = decompressor().DecodeAll(blocks[1], d.totals[:0]); err != nil {
+	if d.totals, err = d.zstd.DecodeAll(blocks[1], d.totals[:0]); err != nil {
 		return err
 	}
 	totals := codec.NewReader(d.totals)
@@ -199,7 +192,7 @@ func (d *Decoder) decodeBlocks(blocks [3][]byte, withSteps bool) (err error) {
 		d.day.read(totals, nil)
 		return totals.Close()
 	}
-	if d.steps, err = decompressor().DecodeAll(blocks[2], d.steps[:0]); err != nil {
+	if d.steps, err = d.zstd.DecodeAll(blocks[2], d.steps[:0]); err != nil {
 		return err
 	}
 	steps := codec.NewReader(d.steps)
@@ -207,8 +200,8 @@ func (d *Decoder) decodeBlocks(blocks [3][]byte, withSteps bool) (err error) {
 	return cmp.Or(totals.Close(), steps.Close())
 }
 
-func decodeSeries(block []byte) ([]string, error) {
-	data, err := decompressor().DecodeAll(block, nil)
+func (d *Decoder) decodeSeries(block []byte) ([]string, error) {
+	data, err := d.zstd.DecodeAll(block, nil)
 	if err != nil {
 		return nil, err
 	}

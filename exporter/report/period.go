@@ -125,8 +125,8 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	if p.To.After(now) {
 		p.To = now
 	}
-	later, _ := parseSpan(from, now.Add(time.Second))
-	p.endsNow, p.startMoves = p.To.Equal(now), !later.From.Equal(first.From)
+	p.endsNow = to == "" || last.To.After(now) || last.To.Equal(now) && movesWithTheClock(to, now)
+	p.startMoves = movesWithTheClock(from, now)
 	switch {
 	case !p.From.Before(now):
 		return p, fmt.Errorf("--from=%s is in the future", from)
@@ -134,6 +134,13 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 		return p, fmt.Errorf("--to=%s must not be before --from=%s", to, from)
 	}
 	return p, nil
+}
+
+// movesWithTheClock reports whether a valid time flag, such as 7d, selects another time in each second.
+func movesWithTheClock(text string, now time.Time) bool {
+	first, _ := parseSpan(text, now)
+	later, _ := parseSpan(text, now.Add(time.Second))
+	return !later.From.Equal(first.From)
 }
 
 // Split divides the period into days, weeks or months. The first and last spans may be partial. For

@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
@@ -24,6 +25,26 @@ type historyReports struct {
 	stream *streamReader
 	fill   *historyFill
 	log    *slog.Logger
+}
+
+// onlyForStoredEvents wraps the builder of why commands. That command reads the stream, so the result has no command
+// for a time whose events have expired. The result is not safe for concurrent use.
+func (h *historyReports) onlyForStoredEvents(why report.WhyCommand) report.WhyCommand {
+	const timeout, maxAge = 2 * time.Second, time.Minute
+	var extent stream.Extent
+	var checked time.Time
+	return func(kpi string, of report.Pair, span report.TimeRange) string {
+		if time.Since(checked) > maxAge {
+			ctx, cancel := context.WithTimeout(context.Background(), timeout)
+			defer cancel()
+			extent, _ = h.stream.extent(ctx) // if the stream is unavailable, the command can still work later
+			checked = time.Now()
+		}
+		if extent.First > 1 && extent.From.After(span.From) {
+			return ""
+		}
+		return why(kpi, of, span)
+	}
 }
 
 func (h *historyReports) make(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error) {

@@ -61,7 +61,7 @@ func (d *daemon) newReporter(engine *exporter.Engine, store exporter.Store) (*we
 	}
 	h := &historyReports{engine: engine, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(engine), log: d.log.Logger}
 	h.fill = newHistoryFill(engine, store, h.stream, h.log)
-	c.Make = h.make
+	c.Make, c.Why = h.make, h.onlyForStoredEvents(c.Why)
 	return web.NewReporter(c), h.fill
 }
 

@@ -77,4 +77,15 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 		replayed(events, "61m")
 		require.Contains(t, logged.String(), errNotEnoughMemory.Error())
 	})
+	t.Run("why is not suggested for expired events", func(t *testing.T) {
+		info, err := js.StreamInfo("EVENTS")
+		require.NoError(t, err)
+		info.Config.MaxMsgs = events - 1
+		_, err = js.UpdateStream(&info.Config)
+		require.NoError(t, err)
+		h := historyReports{stream: &streamReader{engine, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, 0}}
+		why := h.onlyForStoredEvents(func(string, report.Pair, report.TimeRange) string { return "why" })
+		require.Empty(t, why("", report.Pair{}, report.TimeRange{From: time.Now().Add(-time.Hour)}))
+		require.Equal(t, "why", why("", report.Pair{}, report.TimeRange{From: time.Now()}))
+	})
 }
