@@ -13,9 +13,9 @@ import (
 	"time"
 
 	"github.com/prometheus/client_golang/exp/api/remote"
+	writev2 "github.com/prometheus/client_golang/exp/api/remote/genproto/v2"
+	"github.com/prometheus/prometheus/model/histogram"
 	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/prompb"
-	writev2 "github.com/prometheus/prometheus/prompb/io/prometheus/write/v2"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
@@ -163,26 +163,10 @@ type request struct {
 
 func newRequest() *request { return &request{symbols: writev2.NewSymbolTable()} }
 
-// toV1 converts the request to Remote-Write 1.0.
-func (r *request) toV1() any {
-	var out prompb.WriteRequest
-	var b labels.ScratchBuilder
-	for i := range r.Timeseries {
-		s := &r.Timeseries[i]
-		set, err := s.ToLabels(&b, r.Symbols)
-		if err != nil {
-			panic("BUG: " + err.Error())
-		}
-		series := prompb.TimeSeries{Labels: prompb.FromLabels(set, nil)}
-		for _, v := range s.Samples {
-			series.Samples = append(series.Samples, prompb.Sample{Value: v.Value, Timestamp: v.Timestamp})
-		}
-		for k := range s.Histograms {
-			series.Histograms = append(series.Histograms, prompb.FromIntHistogram(s.Histograms[k].Timestamp, s.Histograms[k].ToIntHistogram()))
-		}
-		out.Timeseries = append(out.Timeseries, series)
-	}
-	return &out
+// symbolize returns the references to the names and values of labels.
+func (r *request) symbolize(set labels.Labels) (refs []uint32) {
+	set.Range(func(l labels.Label) { refs = append(refs, r.symbols.Symbolize(l.Name), r.symbols.Symbolize(l.Value)) })
+	return refs
 }
 
 var metadataTypes = map[metric.Type]writev2.Metadata_MetricType{
@@ -195,13 +179,15 @@ var metadataTypes = map[metric.Type]writev2.Metadata_MetricType{
 func (r *request) add(s *Segment, fam *Family, series int, target []Label, native bool) {
 	changes := fam.changesOf(series)
 	common := labelsOf(fam.Def, fam.labels[series], target)
-	metadata := writev2.Metadata{Type: metadataTypes[fam.Def.Type], HelpRef: r.symbols.Symbolize(fam.Def.Help)}
+	metadata := &writev2.Metadata{Type: metadataTypes[fam.Def.Type], HelpRef: r.symbols.Symbolize(fam.Def.Help)}
 	for k, p := range partsOf(fam.Def) {
-		out := writev2.TimeSeries{LabelsRefs: r.symbols.SymbolizeLabels(p.labels(common), nil), Metadata: metadata,
-			Samples: make([]writev2.Sample, 0, s.Steps)}
+		out := &writev2.TimeSeries{LabelsRefs: r.symbolize(p.labels(common)), Metadata: metadata, Samples: make([]*writev2.Sample, 0, s.Steps)}
+		samples := make([]writev2.Sample, s.Steps) // one allocation for all samples
 		for c, end := range s.runs(changes) {
 			for step := int(c.step); step < end; step++ {
-				out.Samples = append(out.Samples, writev2.Sample{Value: fam.value(c, k), Timestamp: s.time(step)})
+				sample := &samples[step]
+				sample.Value, sample.Timestamp = fam.value(c, k), s.time(step)
+				out.Samples = append(out.Samples, sample)
 			}
 		}
 		r.Timeseries = append(r.Timeseries, out)
@@ -212,14 +198,25 @@ func (r *request) add(s *Segment, fam *Family, series int, target []Label, nativ
 	}
 	var b bucketLayout
 	b.reset(fam, changes[len(changes)-1])
-	out := writev2.TimeSeries{LabelsRefs: r.symbols.SymbolizeLabels(part{name: fam.Def.Name}.labels(common), nil), Metadata: metadata}
+	out := &writev2.TimeSeries{LabelsRefs: r.symbolize(part{name: fam.Def.Name}.labels(common)), Metadata: metadata}
 	for c, end := range s.runs(changes) {
-		h := writev2.FromIntHistogram(0, 0, b.histogram(fam, c))
+		h := b.histogram(fam, c)
 		for step := int(c.step); step < end; step++ {
-			h.Timestamp = s.time(step)
-			out.Histograms = append(out.Histograms, h)
+			out.Histograms = append(out.Histograms, histogramAt(s.time(step), h))
 		}
 	}
 	r.Timeseries = append(r.Timeseries, out)
 	r.samples += len(out.Histograms)
+}
+
+// histogramAt converts a histogram that has no negative buckets.
+func histogramAt(timestamp int64, h *histogram.Histogram) *writev2.Histogram {
+	out := &writev2.Histogram{
+		Count: &writev2.Histogram_CountInt{CountInt: h.Count}, Sum: h.Sum, Schema: h.Schema, ZeroThreshold: h.ZeroThreshold,
+		ZeroCount: &writev2.Histogram_ZeroCountInt{ZeroCountInt: h.ZeroCount}, PositiveDeltas: h.PositiveBuckets, Timestamp: timestamp,
+	}
+	for _, span := range h.PositiveSpans {
+		out.PositiveSpans = append(out.PositiveSpans, &writev2.BucketSpan{Offset: span.Offset, Length: span.Length})
+	}
+	return out
 }
