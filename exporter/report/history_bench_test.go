@@ -54,7 +54,7 @@ func BenchmarkHistoryReport(b *testing.B) {
 		store(recorder.Finished())
 	}
 	store(recorder.Unstored(now.UnixNano()))
-	set, recorder, sim = nil, nil, nil //nolint:ineffassign,wastedassign // the state must not slow down the garbage collector
+	set, recorder, sim = nil, nil, nil //nolint:wastedassign // the state must not slow down the garbage collector
 	for _, c := range []struct{ name, from, to string }{
 		{"today", "today", ""}, {"week", "", ""}, {"month", "now-1M/M", "now-1M/M"}, {"year", "2026-01", "2026-12"},
 	} {

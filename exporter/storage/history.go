@@ -128,7 +128,7 @@ func LoadHistory(dir string) (*History, error) {
 		return nil, ErrNoHistory
 	}
 	stored, err := ListHistory(dir)
-	h.Files = append(stored, unstored...)
+	h.Files = slices.Concat(stored, unstored)
 	return h, err
 }
 
