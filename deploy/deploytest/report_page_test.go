@@ -56,7 +56,7 @@ func TestReportPageNeedsNoFurtherNATSPermissions(t *testing.T) {
 		"--web.listen-address=127.0.0.1:0", "--storage.path="+t.TempDir())...)))
 	p.Ready()
 	p.Until("a period can include the event", func() bool { return time.Now().Unix() > stored.Unix() })
-	status, csv := p.Get("/report?from=1d&format=csv")
+	status, csv := p.Get("/report?from=61m&format=csv") // this period needs a replay
 	require.Equal(t, http.StatusOK, status, csv)
 	require.Contains(t, csv, "Messages,Messages,count,1,")
 	js, err := admin.JetStream()
@@ -66,8 +66,8 @@ func TestReportPageNeedsNoFurtherNATSPermissions(t *testing.T) {
 	require.Equal(t, 1, info.State.Consumers, "the report must have deleted its consumer")
 }
 
-// BenchmarkReportPage compares /report with the report command on a million stored events. It then measures
-// how twenty clients that request different periods affect scrapes, counting and memory.
+// BenchmarkReportPage compares /report with the report command on a million stored events, for periods that the
+// page must replay. It then measures how twenty clients that request different periods affect scrapes, counting and memory.
 func BenchmarkReportPage(b *testing.B) {
 	const events, clients = 1_000_000, 20
 	url, nc := unsyncedBroker(b)
@@ -84,8 +84,8 @@ func BenchmarkReportPage(b *testing.B) {
 	}
 	p := exporterOf(b, url)
 	p.Applied(events)
-	var hours atomic.Int64
-	newPeriod := func() string { return fmt.Sprintf("%dh", 48+hours.Add(1)) }
+	var minutes atomic.Int64
+	newPeriod := func() string { return fmt.Sprintf("%dm", 60+minutes.Add(1)) }
 	ctx, leave := context.WithCancel(b.Context())
 	defer leave()
 	get := func() int {

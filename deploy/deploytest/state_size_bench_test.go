@@ -52,6 +52,14 @@ func BenchmarkCapacity(b *testing.B) {
 			})
 		})
 	}
+	b.Run("contained chat and its user/600000", func(b *testing.B) { // subtract a user of today to get the cost of the chat
+		measure(b, 600_000, 1000, 0, func(i int, apply func(event.Event)) {
+			e := event.Event{Chat: fmt.Sprint("chat-", i), User: fmt.Sprint("user-", i), Device: "desktop", Browser: "Firefox"}
+			apply(with(e, event.MessageUser))
+			apply(with(e, event.MessageBot))
+			apply(with(e, event.ChatEnded))
+		})
+	})
 	b.Run("remembered id/900000", func(b *testing.B) {
 		measure(b, 900_000, 1_000_000, 0, func(_ int, apply func(event.Event)) {
 			apply(with(event.Event{Chat: "chat", User: "user"}, event.MessageUser))

@@ -14,9 +14,8 @@ import (
 // the case for the rolling counts of users.
 func IsLevel(def *metric.Def) bool { return collectors.Series{Metric: def}.Windowed() }
 
-// reportedGauges returns the gauges that a report can read. The history omits the others, such as timestamps.
-var reportedGauges = sync.OnceValue(func() map[*metric.Def]bool {
-	gauges := map[*metric.Def]bool{}
+// reportedSeries returns the series that the KPIs of reports read.
+var reportedSeries = sync.OnceValue(func() (list []collectors.Series) {
 	for _, m := range collectors.Catalog() {
 		kpis := slices.Concat(m.KPIs, m.Details)
 		for _, b := range m.Breakdowns {
@@ -25,13 +24,16 @@ var reportedGauges = sync.OnceValue(func() map[*metric.Def]bool {
 			}
 		}
 		for i := range kpis {
-			for _, s := range kpis[i].Numerator.And(kpis[i].Denominator).Series {
-				gauges[s.Metric] = s.Metric.Type == metric.TypeGauge
-			}
+			list = append(list, kpis[i].Numerator.And(kpis[i].Denominator).Series...)
 		}
 	}
-	return gauges
+	return list
 })
+
+// isRecorded reports whether the history has a metric. It omits the gauges that no report reads, such as timestamps.
+func isRecorded(def *metric.Def) bool {
+	return def.Type != metric.TypeGauge || slices.ContainsFunc(reportedSeries(), func(s collectors.Series) bool { return s.Metric == def })
+}
 
 // metricReader finds out how the series of a Set have changed since it last read them.
 type metricReader struct {
@@ -66,7 +68,7 @@ type seriesID struct {
 func newMetricReader(set *collectors.Set, day *Day) *metricReader {
 	r := &metricReader{set: set, removals: set.Removals()}
 	for _, f := range set.Families() {
-		if def := f.Def(); def.Type != metric.TypeGauge || reportedGauges()[def] {
+		if def := f.Def(); isRecorded(def) {
 			r.families = append(r.families, followedFamily{Family: f, isLevel: IsLevel(def)})
 		}
 	}

@@ -218,3 +218,11 @@ func TestFilesContainNoIDs(t *testing.T) {
 		require.False(t, bytes.Contains(block, []byte("chat-1")))
 	}
 }
+
+// Other gauges are recorded only as changes, so a KPI could not read their value.
+func TestReportsReadOnlyLevelsAtTheEndOfAPeriod(t *testing.T) {
+	require.NotEmpty(t, reportedSeries())
+	for _, s := range reportedSeries() {
+		require.Equal(t, s.AtEnd(), IsLevel(s.Metric), s.Metric.Name)
+	}
+}
