@@ -1,6 +1,6 @@
 # Emails a report of last week's KPIs every Monday, with HTML and CSV attachments.
 # Set the image, the Prometheus URL, the SMTP server, the email addresses and the time zone below.
-# Then create the CronJob, and run it once as a test. The test fails if Prometheus has no data for last week.
+# Then create the CronJob, and run it once as a test.
 #
 #   kubectl apply -f report.yaml
 #   kubectl create job --from=cronjob/bot-exporter-report report-test
