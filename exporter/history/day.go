@@ -77,7 +77,7 @@ func (v *Value) Count() int64 { return v[observations] }
 
 func seriesCell(series int, f Field) uint64 { return uint64(f)<<32 | uint64(series) }
 
-// Series returns what a point of Day.Changes changes: an index into Day.Series, and a field. The changes of a
+// Series decodes a point of Day.Changes into an index into Day.Series and a field. The changes of a
 // series for which IsLevel is true start from 0 in each Day.
 func (p Point) Series() (index int, f Field) { return int(uint32(p.cell)), Field(p.cell >> 32) }
 
@@ -122,7 +122,7 @@ func (d *Day) visitCell(group int, v *session.Visit) uint64 {
 	return groupCell(group, int(d.Date+maxDaysAhead-v.Date), pause)
 }
 
-// Visit returns what a point of d.Visits counts: an index into d.Groups, and the dates of a [session.Visit].
+// Visit decodes a point of d.Visits into an index into d.Groups and the dates of a [session.Visit].
 func (d *Day) Visit(p Point) (group int, date, previous session.Date) {
 	group, age, pause := p.splitGroupCell()
 	date = d.Date + maxDaysAhead - session.Date(age)
@@ -140,7 +140,7 @@ func (d *Day) badRatingCell(group int, b *session.BadRating) uint64 {
 	return groupCell(group, cameBack, int(d.lastPossibleStep()-stepOf(b.At)))
 }
 
-// BadRating returns what a point of d.BadRatings counts: an index into d.Groups, and the fields of a
+// BadRating decodes a point of d.BadRatings into an index into d.Groups and the fields of a
 // [session.BadRating]. The time is rounded to a step.
 func (d *Day) BadRating(p Point) (group int, cameBack bool, at Step) {
 	group, flag, age := p.splitGroupCell()

@@ -65,7 +65,7 @@ func showsEvents(m *collectors.Module, k *collectors.KPI, row *Row) bool {
 		return isKnown(row.Value) || isKnown(row.Previous)
 	case !isOwn(k.Numerator): // All chats are "Chats without requests" if the bot reports no handovers.
 		return false
-	case !k.FreeForm() && row.Item == session.NoFeedback.String(): // The same holds for the chats without feedback.
+	case !k.FreeForm() && row.Item == session.NoFeedback.String(): // Likewise, all chats have no feedback if the bot reports none.
 		return false
 	default:
 		return zeroIfUnknown(row.Value) != 0 || zeroIfUnknown(row.Previous) != 0

@@ -153,7 +153,7 @@ func (r *historyReader) addVisitsAndRatings(day *history.Day) {
 	}
 }
 
-// addNotes adds what the report says about a day, apart from its numbers.
+// addNotes adds the information about a day that is not a count.
 func (r *historyReader) addNotes(day *history.Day) {
 	a := r.result
 	for _, release := range day.Releases {

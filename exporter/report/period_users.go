@@ -56,7 +56,7 @@ func onlyPeriodUsers(modules []*collectors.Module) []*collectors.Module {
 	return modules
 }
 
-// userNote says why the numbers of users are not those of the period. It returns "" if they are.
+// userNote explains why the report cannot count the users of its period. It returns "" if it can.
 func (r *Report) userNote() string {
 	const rolling = "Unique users are counted in a rolling window at the end of the period, because "
 	retention := r.result.userRetention

@@ -84,7 +84,7 @@ func read(fsys FS, path string) ([]byte, error) {
 }
 
 // readSection verifies a checkpoint file and returns its header and one section, without loading the others.
-// The section has no data if the checkpoint lacks it.
+// The section has no data if it is missing from the checkpoint.
 func readSection(path, name string) (*exporter.Checkpoint, collectors.RawSection, error) {
 	section := collectors.RawSection{Name: name}
 	f, size, err := open(OS, path)

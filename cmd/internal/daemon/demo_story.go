@@ -35,7 +35,7 @@ type demoStory struct {
 	outageStart, outageEnd time.Time
 }
 
-// newDemoStory returns the story that ends at now. Weeks and hours are those of now's time zone.
+// newDemoStory returns the story that ends at now. Weeks and hours follow the time zone of that argument.
 func newDemoStory(now time.Time) demoStory {
 	// lastWeek returns an hour of a day that is counted from Monday of last week.
 	lastWeek := func(day, hour int) time.Time {

@@ -2,7 +2,7 @@ package backfill
 
 import "google.golang.org/protobuf/encoding/protowire"
 
-// Field numbers of Remote-Write 1.0. Its samples and histograms have the same fields as those of 2.0.
+// Field numbers of Remote-Write 1.0. Samples and histograms have the same fields in versions 1.0 and 2.0.
 const (
 	v1Timeseries protowire.Number = 1 // of WriteRequest
 
