@@ -176,6 +176,7 @@ func (e *Engine) streamOpened(info stream.Info) {
 		if len(info.Subjects) == 0 { // with a subject filter, nothing counts as lost: the messages may have had other subjects
 			e.addLost(info.First - 1 - e.position.Seq)
 		}
+		e.recorder.Interrupt()
 		e.position.Seq = info.First - 1
 	}
 	switch {

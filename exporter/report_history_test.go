@@ -8,6 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -74,10 +75,64 @@ func TestEraseAndRekeyKeepTheOpenDay(t *testing.T) {
 	require.True(t, ok)
 	_, err := Erase(cfg, store, users, noopBegin)
 	require.NoError(t, err)
-	_, err = Rekey(cfg, store, func() ([16]byte, string, error) { return [16]byte{1}, "new", nil })
-	require.NoError(t, err)
 	got, _ := store.newest().historySection()
 	require.Equal(t, want, got)
+
+	openDay := func() *history.Day {
+		section, _ := store.newest().historySection()
+		files, _, err := history.FilesIn(section)
+		require.NoError(t, err)
+		day, err := new(history.Decoder).Decode(files[len(files)-1], true)
+		require.NoError(t, err)
+		return day
+	}
+	before := openDay()
+	_, err = Rekey(cfg, store, func() ([16]byte, string, error) { return [16]byte{1}, "new", nil })
+	require.NoError(t, err)
+	after := openDay()
+	require.Equal(t, []any{before.Label, before.Series, before.Visits}, []any{after.Label, after.Series, after.Visits})
+	require.Greater(t, after.UsersSince, before.UsersSince, "the day must record that the users were forgotten")
+}
+
+func TestLostMessagesLeaveAGapInTheHistory(t *testing.T) {
+	t.Parallel()
+	const kept = 100
+	all := messagesOfDays()
+	resumed := all[len(all)-kept:]
+	expire := func(b *fakeBroker) {
+		b.change(func(b *fakeBroker) { b.messages, b.first = resumed, resumed[0].Seq })
+	}
+	for name, c := range map[string]struct {
+		filter []string
+		lose   func(*fakeBroker)
+	}{
+		"expired":               {nil, expire},
+		"expired with a filter": {[]string{"bot.events.a"}, expire},
+		"stream replaced": {nil, func(b *fakeBroker) {
+			messages := slices.Clone(resumed)
+			for i := range messages {
+				messages[i].Seq = uint64(i + 1)
+			}
+			b.recreate(messages)
+		}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			store, broker := &memoryStore{}, newBroker(all[:kept:kept])
+			broker.filter = c.filter
+			r := run(t, testConfig(), broker, store)
+			r.waitLive(kept)
+			require.NoError(t, r.close())
+			c.lose(broker)
+			r = run(t, testConfig(onMismatch(config.Rebase)), broker, store)
+			r.waitFor("the last message", func() bool { return r.Position().Time == all[len(all)-1].Time })
+			require.NoError(t, r.close())
+			unstored, _ := r.UnstoredHistory(time.Unix(0, 0))
+			lost := history.Range{From: all[kept-1].Time + int64(history.Resolution), To: resumed[0].Time - 1}
+			for _, f := range append(unstored, store.storedDays()...) {
+				require.False(t, f.Overlaps(lost), "%s covers a time whose messages were lost", f.Name())
+			}
+		})
+	}
 }
 
 func TestUnreadableHistoryInACheckpointDoesNotStopCounting(t *testing.T) {

@@ -110,6 +110,7 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 		e.activate(e.cfg)
 		e.set, e.settingsPending, e.settingsSaved, e.lost, e.gate = e.recorder.Restart(e.cfg.KPIs), false, true, 0, 0
 	}
+	e.recorder.Interrupt() // the old stream may have had further messages
 	e.history, e.status.LastScrapeTime = appliedHistory{}, 0
 	e.restartAt(to)
 }

@@ -30,6 +30,9 @@ type Day struct {
 	// KnownSince is set if the day was counted from a stream that had already lost its oldest events. It is
 	// the time at which the stream began. Users whose last visit was earlier were counted as new.
 	KnownSince int64
+	// UsersSince is the time since which the exporter has remembered its users, or 0 if that is unknown. A user whose
+	// last visit was earlier is counted again.
+	UsersSince int64
 
 	Series  []string // see SplitSeries
 	Changes []Point  // see Point.Series

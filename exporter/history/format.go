@@ -76,6 +76,7 @@ func (d *Day) encodeBlocks() [3][]byte {
 		series.String(name)
 	}
 	totals.Int(d.KnownSince)
+	totals.Int(d.UsersSince)
 	totals.Uint(uint64(len(d.Groups)))
 	for _, g := range d.Groups {
 		totals.Uint(uint64(g.Cohort))
@@ -216,6 +217,7 @@ func (d *Decoder) decodeSeries(block []byte) ([]string, error) {
 // read replaces everything but the label and the series. The argument steps may be nil.
 func (d *Day) read(totals, steps *codec.Reader) {
 	d.KnownSince = totals.Int()
+	d.UsersSince = totals.Int()
 	d.Groups, d.Releases, d.Stalls = nil, nil, nil
 	for range totals.Len(5) {
 		cohort := session.Cohort(totals.Uint())

@@ -110,10 +110,15 @@ func (r *metricReader) cancelLevels(day *Day, step Step) {
 			}
 		}
 	}
+	levels := make([]followedSeries, len(day.Series))
 	for _, p := range day.Changes {
-		if series, _ := p.Series(); isLevel[series] {
-			day.Changes = append(day.Changes, Point{p.cell, step, -p.N})
+		if series, field := p.Series(); isLevel[series] {
+			levels[series].index = series
+			levels[series].last[field] += p.N
 		}
+	}
+	for i := range levels {
+		levels[i].update(Value{}, day, step)
 	}
 }
 

@@ -81,6 +81,13 @@ func (r *Recorder) Restart(cfg collectors.Config) *collectors.Set {
 // Interrupt notes that messages were lost, so that the history has a gap until the next message.
 func (r *Recorder) Interrupt() { r.interrupted = true }
 
+// UsersForgotten notes that the Set no longer recognizes the users that it has seen.
+func (r *Recorder) UsersForgotten() {
+	if r.day != nil {
+		r.day.UsersSince = r.set.Clock()
+	}
+}
+
 // StartsLate notes that the first message of an empty Set is not the first message that the stream ever had.
 func (r *Recorder) StartsLate(first int64) { r.lack = lack{first, addUpTo(first, MinVisitHistory)} }
 
@@ -110,8 +117,12 @@ func (r *Recorder) Advance(next int64) {
 		r.startDay(next-1, next)
 	}
 	// The levels are read just before a step ends, because the end of an hour already belongs to the next hour.
-	for read := r.metrics.read; r.stepEnd < next; read = r.metrics.readLevels {
-		read(r.day, r.step, max(r.stepEnd-1, clock))
+	if r.stepEnd < next {
+		r.metrics.read(r.day, r.step, max(r.stepEnd-1, clock))
+		r.endStep(next)
+	}
+	for r.stepEnd < next {
+		r.metrics.readLevels(r.day, r.step, max(r.stepEnd-1, clock))
 		r.endStep(next)
 	}
 }
@@ -135,8 +146,13 @@ func (r *Recorder) endStep(next int64) {
 func (r *Recorder) startDay(from, first int64) {
 	before := r.day
 	r.day = &Day{}
-	if before != nil { // days are similar, and growing these lists would take a third of the time
-		r.day.Changes, r.day.Visits = make([]Point, 0, len(before.Changes)*9/8), make([]Point, 0, len(before.Visits)*9/8)
+	if before != nil {
+		r.day.UsersSince = before.UsersSince
+		// Days are similar, and growing these lists would take a third of the time.
+		r.day.Changes = make([]Point, 0, len(before.Changes)*9/8)
+		r.day.Visits = make([]Point, 0, len(before.Visits)*9/8)
+	} else if r.set.Clock() == 0 {
+		r.day.UsersSince = first
 	}
 	if from < r.lack.until {
 		r.day.KnownSince = r.lack.knownSince

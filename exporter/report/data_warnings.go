@@ -20,7 +20,7 @@ func (r *Report) HistoryNote() string {
 
 // dataWarnings returns the parts of HistoryNote that comparisonNote does not imply.
 func (r *Report) dataWarnings() []string {
-	return nonEmpty([]string{r.expiryNote(), r.holesNote(), r.stallNote()})
+	return nonEmpty([]string{r.expiryNote(), r.holesNote(), r.stallNote(), r.forgottenUsersNote()})
 }
 
 func nonEmpty(texts []string) []string {
@@ -80,6 +80,15 @@ func (r *Report) stallNote() string {
 	}
 	return "The exporter's clock is stalled " + r.describeRanges(stalls) + ", because the clock of the NATS server was ahead and has " +
 		"been set back. The events of that time are counted at its end, so the report can show a false drop or rise."
+}
+
+func (r *Report) forgottenUsersNote() string {
+	at := r.result.usersForgotten
+	if !at.After(r.Period.From) {
+		return ""
+	}
+	return "Users who were last seen before " + r.moment(at) + " are counted again when they return, because the exporter's key " +
+		"was rotated or its state was rebuilt. The numbers of unique and new users are therefore too high."
 }
 
 // describeRanges names the first few time ranges, and says how many others there are.

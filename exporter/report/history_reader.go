@@ -20,6 +20,7 @@ type historyReader struct {
 	books    *books
 	rejected *ledger
 	decoder  history.Decoder
+	start    int64 // the start of the history
 	end      int64 // the end of the last file
 
 	families []metric.Family
@@ -62,7 +63,9 @@ func (r *historyReader) advance(to int64) {
 func (r *historyReader) readFile(f history.File) bool {
 	boundaries := r.books.ledgers[0].boundaries // the other queries have no further boundaries
 	next, _ := slices.BinarySearch(boundaries, f.From+1)
-	withSteps := next < len(boundaries) && boundaries[next] < f.To || f.From < r.end
+	hasBoundary := next < len(boundaries) && boundaries[next] < f.To
+	overlaps := f.From < r.end
+	withSteps := hasBoundary || overlaps
 	day, err := r.decoder.Decode(f, withSteps)
 	if err != nil {
 		r.result.Warnings = append(r.result.Warnings, "The history file "+f.Name()+" cannot be read. For the reason, run bot-exporter "+
@@ -74,8 +77,11 @@ func (r *historyReader) readFile(f history.File) bool {
 	}
 	r.advance(f.From)
 	r.findSeries(day.Series)
-	if f.From < r.end {
+	if overlaps {
 		r.dropOverlap(day)
+	}
+	if !f.InZone(r.q.Period.From.Location()) { // its dates are other days than the report's dates
+		day.Visits = nil
 	}
 	r.addChanges(day.Changes, withSteps)
 	r.addVisitsAndRatings(day)
@@ -86,16 +92,17 @@ func (r *historyReader) readFile(f history.File) bool {
 
 // findSeries sets r.series for a new file, in which the levels start from 0.
 func (r *historyReader) findSeries(names []string) {
-	if !slices.Equal(names, r.names) {
-		r.names, r.series = names, r.series[:0]
-		for _, name := range names {
-			r.series = append(r.series, r.seriesNamed(name))
-		}
-	}
 	for _, s := range r.series {
 		if s.isLevel {
 			*s.value = history.Value{}
 		}
+	}
+	if slices.Equal(names, r.names) {
+		return
+	}
+	r.names, r.series = names, r.series[:0]
+	for _, name := range names {
+		r.series = append(r.series, r.seriesNamed(name))
 	}
 }
 
@@ -160,6 +167,9 @@ func (r *historyReader) addNotes(day *history.Day) {
 		a.addRelease(r.q, release.Bot, time.Unix(0, release.At))
 	}
 	a.stalls = append(a.stalls, day.Stalls...)
+	if day.Overlaps(r.q.Period.streamTime()) && day.UsersSince > r.start+int64(history.Resolution) {
+		a.usersForgotten = time.Unix(0, day.UsersSince)
+	}
 	if day.KnownSince == 0 || day.From >= boundaryAt(r.q.Period.To) {
 		return
 	}

@@ -60,6 +60,7 @@ func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
 	}
 	q.adaptTo(Offer{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: h.countsUsers})
 	r := newHistoryReader(h, q)
+	r.start = files[0].From
 	// Later days can still have visits and ratings that belong to the period. The newest day has all bots and channels.
 	s := &h.Settings
 	needed := TimeRange{q.Previous.From, q.Period.To.Add(max(s.FeedbackWindow, s.RecontactWindow+s.MaxPast))}.streamTime()

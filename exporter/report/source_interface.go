@@ -102,6 +102,7 @@ type Result struct {
 	fromHistory     bool                    // the source is a History, in which the data of a gap in Coverage is lost
 	stalls          history.Stalls          // the times at which events were not counted, because the NATS clock had been ahead
 	userRetention   time.Duration           // how long inactive users are remembered; 0 if unknown
+	usersForgotten  time.Time               // when the exporter last forgot its users; zero if that is unknown
 	firing          map[alertID][]TimeRange // when each of the Alerts fired
 	values          map[cell]float64
 }
