@@ -17,7 +17,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -114,8 +113,8 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 
 // printSkipped reports a damaged file that a backup or a restore has left out.
 func printSkipped(w io.Writer, err error) {
-	if errors.Is(err, history.ErrDamaged) {
-		fmt.Fprintf(w, "bot-exporter: skipped a day of the report history: %s\n", err)
+	if errors.Is(err, storage.ErrSkippedDay) {
+		fmt.Fprintf(w, "bot-exporter: %s\n", err)
 	} else {
 		fmt.Fprintf(w, "bot-exporter: skipped a checkpoint: %s\n", err)
 	}

@@ -13,7 +13,6 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
-	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 // BackupInfo describes the checkpoint that Backup has archived.
@@ -84,14 +83,13 @@ func backup(dir, file string, to io.Writer, rejected func(error)) (BackupInfo, e
 	for _, day := range days {
 		data, err := readIntact(day)
 		switch {
-		case errors.Is(err, history.ErrDamaged):
-			rejected(fmt.Errorf("%s: %w", HistoryPath(dir, day.Label), err))
-			continue
 		case notExist(err): // the day has just expired
 			continue
-		case err == nil:
-			err = add(path.Join(historyName, day.Name()), int64(len(data)), bytes.NewReader(data))
+		case err != nil:
+			rejected(fmt.Errorf("%w: %s: %w", ErrSkippedDay, HistoryPath(dir, day.Label), err))
+			continue
 		}
+		err = add(path.Join(historyName, day.Name()), int64(len(data)), bytes.NewReader(data))
 		if err != nil {
 			return BackupInfo{}, fmt.Errorf("failed to write backup: %w", err)
 		}

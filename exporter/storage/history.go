@@ -17,6 +17,9 @@ import (
 // historyName is the name of the subdirectory that holds the files of the report history.
 const historyName = "history"
 
+// ErrSkippedDay is wrapped by the errors for history files that were left out because they are damaged or unreadable.
+var ErrSkippedDay = errors.New("skipped a day of the report history")
+
 // HistoryPath returns the path of a history file, given the directory of the checkpoints.
 func HistoryPath(dir string, l history.Label) string {
 	return filepath.Join(dir, historyName, l.Name())
@@ -98,10 +101,12 @@ func VerifyHistory(dir string, damaged func(error)) error {
 type History struct {
 	Files      []history.File
 	Checkpoint *exporter.Checkpoint // without its sections
+	// MissedUntil is the stream time up to which the history has yet to be filled from the stream, or 0.
+	MissedUntil int64
 }
 
-// ErrNoHistory means that an exporter does not record the history, or has yet to fill it from the stream.
-var ErrNoHistory = errors.New("the checkpoint has no complete report history")
+// ErrNoHistory means that an exporter does not record the history.
+var ErrNoHistory = errors.New("the checkpoint has no report history")
 
 // LoadHistory returns the history in dir up to its newest intact checkpoint. It does not lock the directory.
 func LoadHistory(dir string) (*History, error) {
@@ -124,9 +129,7 @@ func LoadHistory(dir string) (*History, error) {
 	if err != nil {
 		return nil, err
 	}
-	if missedUntil != 0 {
-		return nil, ErrNoHistory
-	}
+	h.MissedUntil = missedUntil
 	stored, err := ListHistory(dir)
 	h.Files = slices.Concat(stored, unstored)
 	return h, err

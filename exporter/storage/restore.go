@@ -62,7 +62,7 @@ func (s *Store) restoreDays(days []history.File, skipped func(error)) error {
 	remove(s.cfg.FS, leftovers)
 	for _, day := range days {
 		if _, err := readIntact(day); err != nil {
-			skipped(fmt.Errorf("%s: %w", day.Name(), err))
+			skipped(fmt.Errorf("%w: %s: %w", ErrSkippedDay, day.Name(), err))
 			continue
 		}
 		if err := s.writeDay(day); err != nil {

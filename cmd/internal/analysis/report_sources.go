@@ -94,6 +94,10 @@ func (p *eventInput) historySource(ctx context.Context, storagePath string, peri
 	if !p.countsLike(stored.Checkpoint) {
 		return nil
 	}
+	if period.Previous(period.TimeRange).From.UnixNano() < stored.MissedUntil {
+		p.log.Info("reading the stream instead of the exporter's history", "reason", "the history has not been filled since the upgrade")
+		return nil
+	}
 	isEnough := source.Suits(period) && source.Reaches(period.To)
 	extent, err := StreamExtent(ctx, p.nats, p.source)
 	if err != nil && isEnough { // an exporter with an embedded server has stopped
