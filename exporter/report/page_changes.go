@@ -8,7 +8,7 @@ import (
 )
 
 // WhyCommand returns a shell command that looks for the cause of a change in a KPI, for the given bot, channel and time range.
-// It returns "" if there is no such command.
+// The start of the range can be zero. It returns "" if there is no such command.
 type WhyCommand func(kpi string, of Pair, span TimeRange) string
 
 // changeList lists the significant changes that have the same verdict.

@@ -12,10 +12,11 @@ import (
 // change is a statistically significant change of one bot's KPI.
 type change struct {
 	Row                    // the bot's row; if only one step of its chart changed, Value and Previous are about that step
-	span         TimeRange // the period, or the step
+	span         TimeRange // the step in which the change happened; a lasting change has only the end of the period
 	when         string    // a phrase for the step, such as "on Monday, 7 December"; empty for the whole period
 	significance float64   // see kpiByBot.improvement
 	ofPeriod     *Row      // the bot's row for the whole period
+	cases        float64   // the sample size of the step; 0 for the whole period
 }
 
 func (c *change) bot() string { return c.Group[0] }
@@ -151,12 +152,29 @@ func (r *Report) changesOf(k *kpiByBot) (list []change) {
 		}
 		significance := k.improvement(row, sample)
 		if math.Abs(significance) >= 1 {
-			list = append(list, change{Row: *row, span: r.Period.TimeRange, significance: significance, ofPeriod: row})
+			list = append(list, change{Row: *row, span: r.spanOfChange(k, row, sample), significance: significance, ofPeriod: row})
 		} else if worst := r.worstStep(k, row, sample); worst != nil {
 			list = append(list, *worst)
 		}
 	}
 	return list
+}
+
+// spanOfChange returns the step that accounts for the change of a row, such as the day of an outage. If there is no such step, the
+// result has no start, because the change may have begun at any time, even before the period.
+func (r *Report) spanOfChange(k *kpiByBot, row, sample *Row) TimeRange {
+	lasting := TimeRange{To: r.Period.To}
+	worst := r.worstStep(k, row, sample)
+	if worst == nil {
+		return lasting
+	}
+	rest, restSample := *row, *sample
+	restSample.Value -= worst.cases
+	rest.Value = (row.Value*sample.Value - worst.Value*worst.cases) / restSample.Value
+	if k.improvement(&rest, &restSample) <= -1 {
+		return lasting
+	}
+	return worst.span
 }
 
 // noChangeNote says that no bot has a significant change. The total of several bots can still have one,
@@ -206,7 +224,7 @@ func (r *Report) worstStep(k *kpiByBot, row, sample *Row) (worst *change) {
 		if significance := k.improvement(&step, &stepSample); significance <= lowest {
 			lowest = significance
 			span := r.ChartSpans[i]
-			worst = &change{Row: step, span: span, when: r.chartStep.describe(span.From), significance: significance, ofPeriod: row}
+			worst = &change{Row: step, span: span, when: r.chartStep.describe(span.From), significance: significance, ofPeriod: row, cases: n}
 		}
 	}
 	return worst

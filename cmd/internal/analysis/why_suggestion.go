@@ -23,7 +23,10 @@ func SuggestWhy(flags []string) report.WhyCommand {
 		if of.Channel != "" {
 			scope = append(scope, "--channel="+cli.ShellQuote(of.Channel))
 		}
-		scope = append(scope, timeFlag("from", span.From), timeFlag("to", span.To))
+		if !span.From.IsZero() {
+			scope = append(scope, timeFlag("from", span.From))
+		}
+		scope = append(scope, timeFlag("to", span.To))
 		next := followUp{program: "bot-exporter", flags: slices.Concat(scope, flags)}
 		return next.command(of.Bot, "why", kpi)
 	}
