@@ -21,9 +21,9 @@ const (
 	// pollGrace is how long a browser that received a progress page still counts as a client of the job.
 	pollGrace = 5 * time.Second
 
-	shortCacheTime = 15 * time.Second // for results that can still change
-	longCacheTime  = time.Hour        // for periods that ended at least settleTime ago
-	settleTime     = 5 * time.Minute  // allows for the scrape interval and for clock differences
+	shortCacheTime = 5 * time.Second // for results that can still change
+	longCacheTime  = time.Hour       // for periods that ended at least settleTime ago
+	settleTime     = 5 * time.Minute // allows for the scrape interval and for clock differences
 )
 
 // ReportConfig configures a Reporter.
