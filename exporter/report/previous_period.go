@@ -60,7 +60,9 @@ func (p Period) suitedTo(offer Offer) Period {
 		p = p.roundedTo(offer.Resolution, offer.Coverage[len(offer.Coverage)-1].To)
 	}
 	data := Result{Coverage: offer.Coverage, fromHistory: offer.Resolution != 0}
-	_, p.afterPrevious = data.gap(p.Previous(p.TimeRange))
+	p.afterPrevious = false // so that Previous returns the same weekdays
+	_, lacksWeekdays := data.gap(p.Previous(p.TimeRange))
+	p.afterPrevious = lacksWeekdays
 	return p
 }
 

@@ -1,5 +1,5 @@
 "use strict";
-/* global document, location, setTimeout, URL */
+/* global document, location */
 // The page is complete without this script.
 
 // Browsers do not obey the Refresh header of a progress page if its address has a fragment, and location.reload would not
