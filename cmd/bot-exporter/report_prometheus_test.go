@@ -188,7 +188,7 @@ func TestReportWorksWithVictoriaMetrics(t *testing.T) {
 	})
 	requireDailyCounts(t, address, "2026-03-01", "2026-03-02")
 	_, rows := runReport(t, "User messages", "--from=2026-01-13", "--to=2026-03-02", "--by=day", "--time.zone=Europe/Rome", "--prometheus.url="+address)
-	require.Equal(t, "2026-03-02 2 –", rows[len(rows)-1])
+	require.Equal(t, "2026-03-02 2", rows[len(rows)-1])
 }
 
 // The report lists the alerts that fired in the period, to a precision of five minutes, including
