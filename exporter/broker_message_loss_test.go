@@ -117,7 +117,8 @@ func TestResumeAfterRepeatedRandomTailLoss(t *testing.T) {
 		end := history[len(history)-1].Seq
 		r.waitLive(end)
 		require.NoError(t, r.close())
-		require.Equal(t, encodeSections(oracle(testConfig(), counted).Sections()), store.newest().Raw)
+		saved := store.newest().Raw
+		require.Equal(t, encodeSections(oracle(testConfig(), counted).Sections()), saved[:len(saved)-1], "the sections before the report history")
 		require.EqualValues(t, lost, store.newest().Lost)
 
 		keep := len(history) - 1 - random.IntN(min(1500, len(history)-1))
