@@ -41,10 +41,19 @@ var (
 	GoalsReached = Ratio("Run success rate",
 		"Percentage of finished AI agent and workflow runs whose result was \"success\". For a run that is derived from a trace, "+
 			"this only means that its span had no error. It does not show that the user got what they needed.",
-		All(AgentOutcomes).Is("result", event.Success), All(AgentOutcomes)).formerly("Goals reached").within().lowIsBad()
+		All(AgentOutcomes).Is("result", event.Success), All(AgentOutcomes)).formerly("Goals reached").within().lowIsBad().
+		perChat(successfulRuns, agentRuns)
 	ViewsByAgent    = Views.groupBy("Views by agent", Agent)
 	LikesByAgent    = ThumbsUp.groupBy("Thumbs up by agent", Agent)
 	DislikesByAgent = ThumbsDown.groupBy("Thumbs down by agent", Agent)
+)
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	agentRuns      = kindTally("agent_runs", event.AgentFinished)
+	successfulRuns = EventTally("successful_runs", func(f *session.Fact) bool {
+		return f.Kind == event.AgentFinished && f.Result == event.Success
+	})
 )
 
 var agentTable = breakdown("Agents and workflows",

@@ -62,7 +62,7 @@ var (
 	Chats = Number("Chats",
 		"Number of chats that users started. A chat starts with the first action of the user, such as opening the chat, writing or "+
 			"clicking.",
-		All(ChatsStarted)).primary()
+		All(ChatsStarted)).primary().perChat(startedChats, nil)
 	OpenChats = Number("Open chats",
 		"Number of chats that have started and have not closed yet.",
 		All(ChatsOpen))
@@ -77,22 +77,25 @@ var (
 			"is the percentage of engaged chats that were neither escalated nor abandoned. Ticket requests count as escalations. A "+
 			"chat is abandoned if the bot did not answer or did not understand the last user message. Transfers to another bot "+
 			"count toward the rate.",
-		ended(session.Contained, session.Resolved, session.Transferred), engaged).formerly("Containment").lowIsBad().primary()
+		ended(session.Contained, session.Resolved, session.Transferred), engaged).formerly("Containment").lowIsBad().primary().
+		perChat(containedChats, engagedChats)
 	AbandonedChats = Ratio("Abandonment rate",
 		"A closed chat counts as engaged if the user sent a message or the chat was escalated to a human agent. The abandonment rate "+
 			"is the percentage of engaged chats in which the bot did not answer or did not understand the last user message.",
-		ended(session.Abandoned), engaged).formerly("Abandoned")
+		ended(session.Abandoned), engaged).formerly("Abandoned").perChat(abandonedChats, engagedChats)
 	FallbackRate = Ratio("Fallback rate",
 		"Percentage of bot messages that were fallbacks. A fallback is the reply that the bot sends when it does not understand the "+
 			"user.",
 		All(Fallbacks),
-		All(Messages).Is("sender", event.SenderBot)).optional()
+		All(Messages).Is("sender", event.SenderBot)).optional().perChat(fallbackMessages, botMessages)
 	TimeToAnswer = Mean("Average bot response time",
 		"Average time from a user's first unanswered message to the bot's reply.",
-		UnitSeconds, All(ResponseTime).Is("sender", answeredByBot)).formerly("Average time to the assistant's answer")
+		UnitSeconds, All(ResponseTime).Is("sender", answeredByBot)).formerly("Average time to the assistant's answer").
+		perChat(answerSeconds, answers)
 	ProactiveReplyRate = Ratio("Outreach reply rate",
 		"Percentage of chats started by the bot in which the user replied. A chat counts as having no reply only after it closes.",
-		All(ProactiveChats).Is("result", session.Replied), All(ProactiveChats)).formerly("Reply rate of outreach").lowIsBad()
+		All(ProactiveChats).Is("result", session.Replied), All(ProactiveChats)).formerly("Reply rate of outreach").lowIsBad().
+		perChat(outreachReplies, outreachChats)
 
 	// ChatsWithoutRecontact counts the chats that the bot handled without a human agent, and whose
 	// user did not come back soon afterwards. Chats that were transferred to another bot are
@@ -105,6 +108,27 @@ var (
 	).formerly("Chats that held").looksBack(EarlierChats)
 
 	engaged = All(ChatsOutcome).Not("outcome", session.Unengaged)
+)
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	startedChats   = ChatTally("chats", func(*session.Chat) bool { return true })
+	engagedChats   = ChatTally("engaged_chats", func(c *session.Chat) bool { return c.Outcome != session.Unengaged })
+	abandonedChats = ChatTally("abandoned_chats", func(c *session.Chat) bool { return c.Outcome == session.Abandoned })
+	containedChats = ChatTally("contained_chats", func(c *session.Chat) bool {
+		return c.Outcome == session.Contained || c.Outcome == session.Resolved || c.Outcome == session.Transferred
+	})
+	fallbackMessages = EventTally("fallbacks", func(f *session.Fact) bool { return f.NewFallback })
+	answers          = EventTally("answers", func(f *session.Fact) bool { return f.IsFirstAnswer && f.Kind != event.MessageOperator })
+	answerSeconds    = &Tally{
+		Name: "answer_seconds", Billionths: true,
+		OfEvent: func(f *session.Fact) int64 { return answers.OfEvent(f) * f.Response },
+	}
+	outreachReplies = EventTally("outreach_replies", func(f *session.Fact) bool { return f.ProactiveResult == session.Replied })
+	outreachChats   = &Tally{
+		Name: "outreach_chats", OfEvent: outreachReplies.OfEvent,
+		OfEnd: func(c *session.Chat) int64 { return oneIf(c.ProactiveResult == session.Ignored) },
+	}
 )
 
 // ended selects the closed chats that have any of the given outcomes.

@@ -26,10 +26,11 @@ type Module struct {
 	Headlines []KPI    // the module's most important KPIs
 	Signals   []Signal // the data that the module's metrics depend on and that an input can lack, most important first
 
-	Details    []KPI       // KPIs that only detailed reports show, after the other KPIs
-	Breakdowns []Breakdown // tables of detailed reports, in display order
-	Releases   Count       // counts the releases of bots; empty in all modules but one
-	UserGauges []UserGauge // the gauges that count unique users in rolling windows
+	Details     []KPI       // KPIs that only detailed reports show, after the other KPIs
+	Breakdowns  []Breakdown // tables of detailed reports, in display order
+	Releases    Count       // counts the releases of bots; empty in all modules but one
+	ChatColumns []KPI       // further counts that have a [KPI.PerChat], for the table of chats
+	UserGauges  []UserGauge // the gauges that count unique users in rolling windows
 
 	families []metric.Family // the module's metrics with their values; Defs is derived from this list
 	kinds    []event.Kind    // event kinds for which the count function is called

@@ -1,6 +1,8 @@
 package collectors
 
 import (
+	"slices"
+
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -37,17 +39,18 @@ var (
 		rated(event.Positive))
 	NegativeFeedback = Number("Negative feedback",
 		"Number of bot responses whose latest feedback rating is negative (thumbs down).",
-		rated(event.Negative))
+		rated(event.Negative)).perChat(negativeRatings, nil)
 	NeutralFeedback = Number("Neutral feedback",
 		"Number of bot responses whose latest feedback rating is neutral.",
-		rated(event.Neutral))
+		rated(event.Neutral)).perChat(neutralRatings, nil)
 	NoFeedback = Number("No feedback",
 		"Number of bot responses that users could have rated but did not.",
 		All(ReviewableResponses).Without(allRated)).remark("responses that could be rated but were not")
 	PositiveShare = Ratio("Positive feedback rate",
 		"Percentage of feedback ratings that are thumbs up, ignoring neutral ratings. If a user changes a rating, only the latest "+
 			"rating counts.",
-		rated(event.Positive), rated(event.Positive, event.Negative)).formerly("Positive share").bounded(0, 1).lowIsBad()
+		rated(event.Positive), rated(event.Positive, event.Negative)).formerly("Positive share").bounded(0, 1).lowIsBad().
+		perChat(positiveRatings, thumbRatings)
 	NegativeShare = Ratio("Negative feedback rate",
 		"Percentage of feedback ratings that are thumbs down, ignoring neutral ratings. If a user changes a rating, only the latest "+
 			"rating counts.",
@@ -59,7 +62,7 @@ var (
 
 	Reviewable = Number("Reviewable responses",
 		"Number of bot responses that users could rate with thumbs up or thumbs down, whether or not they did.",
-		All(ReviewableResponses)).formerly("Offered for rating")
+		All(ReviewableResponses)).formerly("Offered for rating").perChat(reviewableMessages, nil)
 	RatedShare = Ratio("Feedback response rate",
 		"Rated bot responses as a percentage of the responses that users could rate.",
 		allRated,
@@ -70,6 +73,25 @@ var (
 
 	allRated = NetChange(FeedbackRatings).withLegacy(All(Feedback))
 )
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	reviewableMessages = EventTally("reviewable", func(f *session.Fact) bool { return f.NewReviewable })
+	positiveRatings    = ratingTally("positive", event.Positive)
+	negativeRatings    = ratingTally("negative", event.Negative)
+	neutralRatings     = ratingTally("neutral", event.Neutral)
+	thumbRatings       = ratingTally("thumbs", event.Positive, event.Negative)
+)
+
+// ratingTally returns a Tally of the responses whose current rating is one of the given ratings.
+func ratingTally(name string, ratings ...event.Rating) *Tally {
+	return &Tally{Name: name, OfEvent: func(f *session.Fact) int64 {
+		if !f.FirstRating && f.ChangedFrom == 0 {
+			return 0
+		}
+		return oneIf(slices.Contains(ratings, f.Rating)) - oneIf(slices.Contains(ratings, f.ChangedFrom))
+	}}
+}
 
 // rated selects the responses whose current rating is one of r.
 func rated(r ...any) Count {
@@ -114,9 +136,10 @@ func newFeedback(d deps) *Module {
 			signal("feedback ratings", All(Feedback), FeedbackRatings, ChatsFeedback).reveals(AspectRating),
 			signal("responses that are marked as reviewable", All(ReviewableResponses)),
 		},
-		KPIs:       []KPI{RatedResponses, PositiveFeedback, NegativeFeedback, NeutralFeedback, NoFeedback, PositiveShare, ChatsByRatings},
-		Breakdowns: []Breakdown{feedbackTable},
-		Headlines:  []KPI{PositiveShare, PositiveFeedback, NegativeFeedback, NoFeedback},
+		KPIs:        []KPI{RatedResponses, PositiveFeedback, NegativeFeedback, NeutralFeedback, NoFeedback, PositiveShare, ChatsByRatings},
+		Breakdowns:  []Breakdown{feedbackTable},
+		ChatColumns: []KPI{Reviewable},
+		Headlines:   []KPI{PositiveShare, PositiveFeedback, NegativeFeedback, NoFeedback},
 	}
 }
 

@@ -47,7 +47,8 @@ var (
 	ChatsHandoverRate = Ratio("Chat handover rate",
 		"Percentage of chats in which the user asked for a human agent.",
 		All(HandoverChats),
-		All(ChatsStarted)).formerly("Handover rate of chats").remark("percentage of chats").primary()
+		All(ChatsStarted)).formerly("Handover rate of chats").remark("percentage of chats").primary().
+		perChat(chatsWithRequest, startedChats)
 	ChatsWithRequests = Number("Chats with requests",
 		"Number of chats in which the user asked for a human agent at least once.",
 		All(HandoverChats))
@@ -75,11 +76,22 @@ var (
 	WaitForOperator = Mean("Average handover wait time",
 		"Average time from a handover request until a human agent accepted it or sent a message. Requests that were never "+
 			"accepted are not included.",
-		UnitSeconds, All(HandoverWait)).formerly("Average wait for an operator")
+		UnitSeconds, All(HandoverWait)).formerly("Average wait for an operator").perChat(waitSeconds, acceptedRequests)
 	UnansweredRequests = Ratio("Missed handover rate",
 		"Percentage of waits for a human agent in which the chat closed before an agent joined. Users who are still waiting are not "+
 			"included.",
-		All(HandoverUnanswered), All(HandoverWait).And(All(HandoverUnanswered))).formerly("Unanswered")
+		All(HandoverUnanswered), All(HandoverWait).And(All(HandoverUnanswered))).formerly("Unanswered").
+		perChat(missedRequests, decidedRequests)
+)
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	allRequests      = kindTally("handover_requests", event.HandoverRequested)
+	chatsWithRequest = ChatTally("handover_chats", func(c *session.Chat) bool { return c.Requested })
+	acceptedRequests = EventTally("handovers_accepted", func(f *session.Fact) bool { return f.Accepted })
+	missedRequests   = ChatTally("handovers_missed", func(c *session.Chat) bool { return c.Unanswered })
+	decidedRequests  = &Tally{Name: "handovers_decided", OfEvent: acceptedRequests.OfEvent, OfEnd: missedRequests.OfEnd}
+	waitSeconds      = &Tally{Name: "handover_wait_seconds", Billionths: true, OfEvent: func(f *session.Fact) int64 { return f.Wait }}
 )
 
 var requestTable = breakdown("Handover requests",
@@ -133,7 +145,8 @@ func newHandover(d deps) *Module {
 			UsersHandoverRate, ChatsHandoverRate, ChatsWithRequests, ChatsWithoutRequests,
 			DirectRequests, RequestsAfterFailure, RequestsByButton, WaitForOperator, UnansweredRequests,
 		},
-		Breakdowns: []Breakdown{requestTable},
-		Headlines:  []KPI{WaitingNow, ChatsHandoverRate, ChatsWithRequests, WaitForOperator},
+		Breakdowns:  []Breakdown{requestTable},
+		ChatColumns: []KPI{countOf(All(HandoverRequests)).perChat(allRequests, nil)},
+		Headlines:   []KPI{WaitingNow, ChatsHandoverRate, ChatsWithRequests, WaitForOperator},
 	}
 }

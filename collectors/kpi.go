@@ -48,6 +48,8 @@ type KPI struct {
 	// converts a label value to display text.
 	GroupBy     []metric.Label
 	FormatValue func(value string) string
+	// PerChat defines the numerator and the denominator for a single chat, if the commands chats, why and verdict use the KPI.
+	PerChat Quotient
 }
 
 // Lookback is a type of earlier events on which a KPI depends.
@@ -99,6 +101,7 @@ func (k KPI) Windowed() bool { return k.Numerator.Series[0].Windowed() }
 // Every metric that k reads must have the label.
 func (k KPI) Where(l metric.Label, value string) KPI {
 	m := Match{Label: l, Values: []string{value}}
+	k.PerChat = Quotient{}
 	k.Numerator.Series, k.Denominator.Series = restrict(k.Numerator.Series, m), restrict(k.Denominator.Series, m)
 	return k
 }

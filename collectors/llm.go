@@ -57,7 +57,7 @@ var (
 	FailedLLMCalls = Ratio("LLM error rate",
 		"Percentage of LLM calls that failed with an error.",
 		Failed(LLMCalls), All(LLMCalls)).formerly("Failed model calls").
-		within()
+		within().perChat(failedModelCalls, modelCalls)
 	MeanLLMCallDuration = Mean("Average LLM latency",
 		"Average duration of an LLM call. Calls that were reported without a duration are not included.",
 		UnitSeconds, All(LLMDuration)).formerly("Average duration of a call")
@@ -65,11 +65,27 @@ var (
 	Cost = KPI{
 		Description: "Total cost of LLM calls. Currencies are not converted, and calls without a known cost are not included.",
 		Unit:        UnitMoney, Numerator: All(LLMCost),
-	}.groupBy("LLM cost by currency", Currency).formerly("Cost by currency").primary()
+	}.groupBy("LLM cost by currency", Currency).formerly("Cost by currency").primary().perChat(callCost, nil)
 	UnpricedCalls = Number("Unpriced LLM calls",
 		"Number of LLM calls that used tokens but have no known cost. The LLM cost does not include these calls.",
-		All(LLMUnpricedCalls)).formerly("Calls without a price")
+		All(LLMUnpricedCalls)).formerly("Calls without a price").perChat(unpricedCalls, nil)
 )
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	modelCalls       = kindTally("model_calls", event.LLMCalled)
+	failedModelCalls = EventTally("failed_model_calls", func(f *session.Fact) bool { return f.Kind == event.LLMCalled && f.Error != "" })
+	unpricedCalls    = EventTally("unpriced_calls", isUnpriced)
+	inputTokens      = &Tally{Name: "input_tokens", OfEvent: func(f *session.Fact) int64 { return int64(f.Tokens.Input) }}
+	outputTokens     = &Tally{Name: "output_tokens", OfEvent: func(f *session.Fact) int64 { return int64(f.Tokens.Output) }}
+	callCost         = &Tally{
+		Name: "cost", Billionths: true,
+		OfEvent: func(f *session.Fact) int64 { return int64(f.Cost) },
+		Item:    func(f *session.Fact) string { return f.Currency },
+	}
+)
+
+func isUnpriced(f *session.Fact) bool { return !f.HasCost && f.Tokens.Input+f.Tokens.Output > 0 }
 
 var modelTable = breakdown("Models", "The cost does not include calls without a known price.",
 	Dimension{"Provider", Provider}, Dimension{"Model", Model}).
@@ -123,13 +139,17 @@ func newLLM(d deps) *Module {
 			}
 			if f.Cost > 0 {
 				month.AddNanos(f.Pair, f.Clock, f.Cost, cost.AddNanos(f.Pair, f.Clock, f.Cost, f.Provider, f.Model, f.Currency)...)
-			} else if !f.HasCost && f.Tokens.Input+f.Tokens.Output > 0 {
+			} else if isUnpriced(f) {
 				unpriced.Inc(f.Pair, f.Clock, labels[0], labels[1])
 			}
 		},
 		Signals:    []Signal{signal("LLM calls", All(LLMCalls), LLMDuration, LLMCost, LLMUnpricedCalls).reveals(AspectCost)},
 		KPIs:       []KPI{AllLLMCalls, FailedLLMCalls, MeanLLMCallDuration, Cost, UnpricedCalls},
 		Breakdowns: []Breakdown{modelTable},
+		ChatColumns: []KPI{
+			countOf(All(LLMInputTokens)).perChat(inputTokens, nil),
+			countOf(All(LLMOutputTokens)).perChat(outputTokens, nil),
+		},
 		Headlines: []KPI{
 			AllLLMCalls, Cost, UnpricedCalls, FailedLLMCalls, MeanLLMCallDuration,
 			AllLLMCalls.groupBy("LLM calls by model", Model).formerly("Calls by model"),

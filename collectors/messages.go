@@ -26,13 +26,13 @@ var (
 		All(Messages))
 	MessagesOfUsers = Number("User messages",
 		"Number of messages that users sent.",
-		All(Messages).Is("sender", event.SenderUser)).formerly("Messages of users")
+		All(Messages).Is("sender", event.SenderUser)).formerly("Messages of users").perChat(userMessages, nil)
 	MessagesOfBots = Number("Bot messages",
 		"Number of messages that the bot sent. A streamed or edited message is counted once.",
-		All(Messages).Is("sender", event.SenderBot)).formerly("Messages of the assistant")
+		All(Messages).Is("sender", event.SenderBot)).formerly("Messages of the assistant").perChat(botMessages, nil)
 	MessagesOfOperators = Number("Human agent messages",
 		"Number of messages that human agents sent.",
-		All(Messages).Is("sender", event.SenderOperator)).formerly("Messages of operators")
+		All(Messages).Is("sender", event.SenderOperator)).formerly("Messages of operators").perChat(operatorMessages, nil)
 	MessagesByInput = Number("",
 		"Number of user messages, grouped by how the user entered them (such as text, button or voice).",
 		All(MessageInputs)).groupBy("User messages by input type", MessageInputs.Labels[2]).formerly("Messages of users by input")
@@ -41,6 +41,13 @@ var (
 			"message that day.",
 		UnitMean,
 		All(UserMessages)).formerly("Messages of a user on one day")
+)
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	userMessages     = kindTally("user_messages", event.MessageUser)
+	botMessages      = kindTally("bot_messages", event.MessageBot)
+	operatorMessages = kindTally("operator_messages", event.MessageOperator)
 )
 
 func newMessages(d deps) *Module {

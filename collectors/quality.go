@@ -32,11 +32,12 @@ var (
 		All(GuardrailChecks)).formerly("Safety checks")
 	FlaggedChecks = Ratio("Guardrail flag rate",
 		"Percentage of guardrail checks that found a problem but let the message through.",
-		All(GuardrailChecks).Is("result", event.Flagged), All(GuardrailChecks)).formerly("Flagged").within()
+		All(GuardrailChecks).Is("result", event.Flagged), All(GuardrailChecks)).formerly("Flagged").within().
+		perChat(flaggedChecks, allChecks)
 	BlockedChecks = Ratio("Guardrail block rate",
 		"Percentage of guardrail checks that blocked the message.",
 		All(GuardrailChecks).Is("result", event.Blocked),
-		All(GuardrailChecks)).formerly("Blocked").within()
+		All(GuardrailChecks)).formerly("Blocked").within().perChat(blockedChecks, allChecks)
 	AllEvaluations = Number("Evaluations",
 		"Number of times that a person or an automated evaluator assessed a chat or a response.",
 		All(Evaluations))
@@ -45,8 +46,20 @@ var (
 		UnitScore, All(EvaluationScore)).formerly("Average score, 0 to 1").noDirection()
 	ScoreByEvaluator = Mean("",
 		"Average score from each evaluator, on a scale from 0 to 1. The meaning of a high score depends on the evaluator.",
-		UnitScore, All(EvaluationScore)).groupBy("Score by evaluator", Evaluator).noDirection()
+		UnitScore, All(EvaluationScore)).groupBy("Score by evaluator", Evaluator).noDirection().
+		perChat(scorePoints.By(evaluatorOf), givenScores.By(evaluatorOf))
 )
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	allChecks     = kindTally("guardrail_checks", event.GuardrailChecked)
+	flaggedChecks = EventTally("flagged_checks", func(f *session.Fact) bool { return f.Verdict == event.Flagged })
+	blockedChecks = EventTally("blocked_checks", func(f *session.Fact) bool { return f.Verdict == event.Blocked })
+	givenScores   = EventTally("scores", func(f *session.Fact) bool { return f.HasGrade })
+	scorePoints   = &Tally{Name: "score_points", Billionths: true, OfEvent: func(f *session.Fact) int64 { return int64(f.Grade) }}
+)
+
+func evaluatorOf(f *session.Fact) string { return f.Evaluator }
 
 func newQuality(d deps) *Module {
 	guardrails := metric.NewLabelLimit("guardrails", d.cfg.MaxGuardrails, Guardrail)

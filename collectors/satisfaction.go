@@ -42,7 +42,7 @@ var (
 		Description: "Average customer satisfaction (CSAT) rating, from 1 (very unsatisfied) to 5 (very satisfied). " +
 			"Only the latest rating of each chat is counted.",
 		Numerator:   NetChange(CSATPoints).withLegacy(AverageFirstScore.Numerator),
-		Denominator: allVotes}.bounded(1, 5).lowIsBad().primary()
+		Denominator: allVotes}.bounded(1, 5).lowIsBad().primary().perChat(csatPoints, csatVotes)
 	// AverageFirstScore ignores changed ratings. Alerts use it because it is based on counters, so its
 	// value remains right if the exporter loses its state.
 	AverageFirstScore = Mean("", "", UnitScore, All(CSATScore))
@@ -53,16 +53,34 @@ var (
 	SatisfiedUsers = Ratio("Satisfaction rate",
 		"Percentage of CSAT ratings that are 4 or 5 out of 5.",
 		NetChange(CSATVotes).Is("score", 4, 5).withLegacy(All(CSATScore).Without(upTo(CSATScore, 3))),
-		allVotes).formerly("Satisfied users").bounded(0, 1).lowIsBad()
+		allVotes).formerly("Satisfied users").bounded(0, 1).lowIsBad().perChat(satisfiedVotes, csatVotes)
 	SurveysShown = Number("Surveys shown",
 		"Number of times that a customer satisfaction (CSAT) survey was shown to a user.",
 		All(CSATOffered))
 	ResponseRate = Ratio("Survey response rate",
 		"Percentage of customer satisfaction (CSAT) surveys that users answered.",
-		All(CSATScore), All(CSATOffered)).formerly("Response rate of surveys").lowIsBad()
+		All(CSATScore), All(CSATOffered)).formerly("Response rate of surveys").lowIsBad().perChat(csatVotes, surveys)
 
 	allVotes = NetChange(CSATVotes).withLegacy(All(CSATScore))
 )
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	surveys        = kindTally("surveys", event.CSATOffered)
+	csatVotes      = EventTally("csat_votes", func(f *session.Fact) bool { return f.FirstCSAT })
+	csatPoints     = voteTally("csat", func(s event.Score) int64 { return int64(s) })
+	satisfiedVotes = voteTally("satisfied_votes", func(s event.Score) int64 { return oneIf(s >= 4) })
+)
+
+// voteTally returns a Tally of the values of the current CSAT ratings. The score 0, which stands for no rating, must have the value 0.
+func voteTally(name string, value func(event.Score) int64) *Tally {
+	return &Tally{Name: name, OfEvent: func(f *session.Fact) int64 {
+		if !f.FirstCSAT && f.PreviousCSAT == 0 {
+			return 0
+		}
+		return value(f.CSAT) - value(f.PreviousCSAT)
+	}}
+}
 
 var scoreTable = breakdown("CSAT distribution",
 	"Scores range from 1 (very unsatisfied) to 5 (very satisfied). Only the latest rating of each chat is counted.",

@@ -163,6 +163,9 @@ func (s *Set) OnClock(f func(next int64)) { s.onClock = f }
 // must not retain its argument, which is reused.
 func (s *Set) OnFact(f func(*session.Fact)) { s.onFact = f }
 
+// Provisional calls [session.State.Provisional]. Only the function that was registered with OnFact may call it.
+func (s *Set) Provisional(f *session.Fact) (session.Chat, bool) { return s.sessions.Provisional(f) }
+
 // OnReject registers f to be called with each rejected message. The event may be nil, and holds only
 // the fields that were read before the fault. f must not retain its arguments.
 func (s *Set) OnReject(f func(stored int64, e *event.Event, reject *event.Reject)) { s.onReject = f }

@@ -25,7 +25,13 @@ var (
 		All(ToolCalls))
 	FailedCallsOfTools = Ratio("Tool error rate",
 		"Percentage of tool calls that failed with an error.",
-		Failed(ToolCalls), All(ToolCalls)).formerly("Failed tool calls").within()
+		Failed(ToolCalls), All(ToolCalls)).formerly("Failed tool calls").within().perChat(failedToolCalls, toolCalls)
+)
+
+// The numerators and denominators of the KPIs for a single chat.
+var (
+	toolCalls       = kindTally("tool_calls", event.ToolCalled)
+	failedToolCalls = EventTally("failed_tool_calls", func(f *session.Fact) bool { return f.Kind == event.ToolCalled && f.Error != "" })
 )
 
 var toolTable = breakdown("Tools", "", Dimension{"Tool", Tool}).

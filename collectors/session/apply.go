@@ -29,6 +29,7 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	var previousUser table.Key
 	if i != 0 {
 		c = t.chats.Edit(i)
+		f.chat = i
 		f.Session, f.ChatSegment = c.session, t.applySegment(key, f.Segment)
 		known, previousUser = c.isKnown(), c.user
 		if sender := f.Kind.Sender(); sender != 0 {
@@ -115,6 +116,7 @@ func (t *State) end(f *Fact, i uint32, c *chat, key uint64) {
 		}
 	}
 	t.close(f, i, ReasonExplicit, reported)
+	f.chat = 0
 }
 
 // maxEnded limits how many recently ended chats are remembered.

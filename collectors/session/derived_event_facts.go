@@ -20,6 +20,7 @@ type Fact struct {
 	OtherChannel bool        // the channel exceeds a cardinality limit and is labeled "__other__"
 	Session      uint32      // unique serial number of the event's chat; 0 if the chat is not open
 	ChatSegment  string      // segment of the open chat, or of the rated chat for a CSAT rating; can differ from Event.Segment
+	chat         uint32      // index of the chat, if it is still open after the event
 
 	Closed []Chat // chats that were just closed, in the order in which they closed
 	Days   []Day  // if a day just ended, how many users sent each number of messages on it
@@ -41,6 +42,7 @@ type Fact struct {
 	NewReviewable  bool // a bot message was marked as reviewable; set only once, even if the message has several parts
 
 	IsQuestion    bool  // no earlier user message in the chat is unanswered, so this message starts a wait for an answer
+	IsRepeated    bool  // an earlier user message is still unanswered, and the user has not asked for a human agent
 	IsFirstAnswer bool  // a user message was just matched with its first answer; Response holds the delay
 	Response      int64 // nanoseconds from the first unanswered user message to the answer
 
@@ -80,6 +82,7 @@ type Chat struct {
 	Segment         string // first reported segment, or empty
 	Duration        int64  // nanoseconds
 	Messages        int64  // number of user messages
+	Requested       bool   // a human agent was requested
 	Unanswered      bool   // a takeover request was never accepted
 	CameBack        bool   // the user's next chat started before this one closed, and is a repeat contact
 	AwaitsReply     bool   // the user's last message has no answer

@@ -234,20 +234,36 @@ func (cs *chats) markStarted(c *chat, kind event.Kind) (Initiator, ProactiveResu
 	return UserInitiated, NotProactive
 }
 
+// summary returns the summary that a chat gets if it closes now.
+func (cs *chats) summary(c *chat, reason Reason, reported Outcome) Chat {
+	summary := Chat{
+		Pair: c.pair, Session: c.session, Started: c.has(flagStarted), Reason: reason, Outcome: c.outcome(reported), Mix: c.mix(),
+		Topic: cs.topics.text(c.topic), Duration: c.last - c.start, Messages: int64(c.messages),
+		Requested: c.has(flagRequested), Unanswered: c.has(flagWaiting), AwaitsReply: c.has(flagUnanswered),
+	}
+	if !summary.Started && c.has(flagProactive) {
+		summary.ProactiveResult = Ignored
+	}
+	return summary
+}
+
+// Provisional returns the summary that the chat of the latest Fact gets if it times out without a further event, except for its
+// Segment and CameBack. It returns false if the event does not belong to an open chat, or if it has ended the chat.
+func (t *State) Provisional(f *Fact) (Chat, bool) {
+	if f.chat == 0 {
+		return Chat{}, false
+	}
+	return t.chats.summary(t.chats.At(f.chat), ReasonIdle, 0), true
+}
+
 // end deletes a chat and returns its summary. The caller must already have removed the chat's idle
 // timer.
 func (cs *chats) end(i uint32, reason Reason, reported Outcome) Chat {
 	c := cs.Edit(i)
-	ended := Chat{
-		Pair: c.pair, Session: c.session, Started: c.has(flagStarted), Reason: reason, Outcome: c.outcome(reported), Mix: c.mix(),
-		Topic: cs.topics.text(c.topic), Duration: c.last - c.start, Messages: int64(c.messages), Unanswered: c.has(flagWaiting),
-		AwaitsReply: c.has(flagUnanswered),
-	}
+	ended := cs.summary(c, reason, reported)
 	cs.topics.release(c.topic)
 	if ended.Started {
 		cs.started[c.pair]--
-	} else if c.has(flagProactive) {
-		ended.ProactiveResult = Ignored
 	}
 	if ended.Unanswered {
 		cs.endWait(i, c)

@@ -25,6 +25,7 @@ func (t *State) applyUserMessage(f *Fact, c *chat) {
 		c.set(flagOperatorButton, false)
 	}
 	if c.has(flagUnanswered) {
+		f.IsRepeated = !c.has(flagRequested)
 		c.set(flagNewReply, true)
 		return
 	}

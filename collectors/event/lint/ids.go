@@ -80,6 +80,12 @@ func AppendBadIDs(dst []BadID, e *event.Event) []BadID {
 	return dst
 }
 
+// IsSharedUserID reports whether a user ID is a placeholder such as "anonymous", or a template, and so stands for many people.
+// A number is a real ID, because IDs can be counted from 0.
+func IsSharedUserID(id string) bool {
+	return classifyID(id, standInIDs) != 0 && id != "0"
+}
+
 // placeholders selects the values that classifyID reports.
 type placeholders bool
 
