@@ -5,9 +5,10 @@ import "slices"
 // whyAlerts lists the alerts for which "bot-exporter why" can find what the affected chats have in
 // common.
 var whyAlerts = []string{
-	"BotAnswersSlow", "BotCSATDropped", "BotCSATLow", "BotChatsAbandoned", "BotFallbackRateHigh", "BotHandoverFell", "BotHandoverRateHigh",
-	"BotHandoverUnanswered", "BotHandoverWaitLong", "BotModelErrorsHigh", "BotNegativeFeedbackHigh", "BotSegmentUnhealthy", "BotSilent",
-	"BotToolErrorsHigh",
+	"BotAnswersSlow", "BotBlocksAboveLastWeek", "BotCSATDropped", "BotCSATLow", "BotCSATResponseCollapsed", "BotChatsAbandoned",
+	"BotEvaluationScoreDropped", "BotFallbackRateHigh", "BotHandoverFell", "BotHandoverRateHigh", "BotHandoverUnanswered",
+	"BotHandoverWaitLong", "BotModelCostHigh", "BotModelErrorsHigh", "BotNegativeFeedbackHigh", "BotSegmentUnhealthy", "BotSilent",
+	"BotToolErrorsHigh", "BotTrafficStopped",
 }
 
 // whyCommand returns an annotation template with a ready-to-paste "bot-exporter why" command for

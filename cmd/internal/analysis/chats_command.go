@@ -48,6 +48,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		if _, err := p.readAndWarn(ctx, set); err != nil {
 			return 1, err
 		}
+		rows.Finish()
 		stored := p.storedRange(set, p.cfg.KPIs.Session.Location)
 		if err := checkFilterMatched(rows.Reader, set); err != nil {
 			return 1, err

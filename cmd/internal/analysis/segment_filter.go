@@ -21,7 +21,7 @@ func checkSegmentMatched(r *chats.Reader) error {
 	if r.Segment == "" || r.Matched > 0 {
 		return nil
 	}
-	names := r.Segments()
+	names := r.Names(chats.Segment)
 	if len(names) == 0 {
 		return fmt.Errorf("%w=%q, because no chat has a segment; check that the bot sends the segment field", errNoSegmentMatch, r.Segment)
 	}

@@ -74,6 +74,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		return gate.exitCode(a), cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
 			if format == "json" {
+				printParagraph(std.Err, adjustmentNotes(a))
 				return json.NewEncoder(w).Encode(a)
 			}
 			return printVerdict(w, a, flags.Bot, flags.newFollowUp(&p))

@@ -25,18 +25,18 @@ func TestPrintVerdictFormatsKPIsAndAdvice(t *testing.T) {
 	r := verdict.Result{
 		Shifts: []verdict.Shift{{Name: "topic a\u202eb", Old: 0.1, New: 0.25}},
 		Comparison: verdict.Comparison{Old: 7, New: 9, ChatsNeeded: 50, NotMeasured: []string{"CSAT score"}, KPIs: []verdict.Change{
-			{KPI: collectors.Containment, Question: "Containment rate", Old: 0.9, New: 0.8, Difference: -0.123, Margin: 0.045, Assessment: "worse"},
+			{KPI: collectors.Containment, Old: 0.9, New: 0.8, Difference: -0.123, Margin: 0.045, Assessment: "worse"},
 			{KPI: collectors.KPI{Name: "Time", Unit: collectors.UnitSeconds}, Old: 1, New: 2.5, Difference: 1.5, Margin: 2, Assessment: "no change seen"},
 		}},
 	}
 	const start, kpis = "Compared 9 chats since 2026-03-09T08:00:00Z with 7 chats ", `.
 
-KPI               Old    New    Change    Margin of error  Result
-Containment rate  90.0%  80.0%  -12.3 pp  ±4.5 pp          worse
-Time              1s     2.5s   +1.5s     ±2s              not significant
+KPI               Old    New    Change    Margin of error  Tolerance  Result
+Containment rate  90.0%  80.0%  -12.3 pp  ±4.5 pp          none       worse
+Time              1s     2.5s   +1.5s     ±2s              none       not significant
 Not measured: CSAT score.
 
-A change is significant if it is larger than its margin of error. "pp" means percentage points.
+A change is significant if it is larger than its margin of error, and worse if it also exceeds its tolerance. "pp" means percentage points.
 
 ` + "Chats with topic a\uFFFDb went from 10% to 25% of all chats.\n"
 	const why = "The old values are adjusted to the new mix of chats, unless that would hide a severe change.\n\n" +
@@ -62,14 +62,13 @@ func TestVerdictAdviceFitsTheBotAndTheKPI(t *testing.T) {
 		return verdict.Result{Comparison: verdict.Comparison{Verdict: verdict.Worse}, Bots: []verdict.BotResult{
 			{Bot: "bank", Comparison: verdict.Comparison{Verdict: verdict.TooFewChats, Old: 2, New: 1}},
 			{Bot: "shop", Comparison: verdict.Comparison{Verdict: verdict.Worse, KPIs: []verdict.Change{
-				{Question: "Containment rate", Assessment: verdict.Better}, {Question: question, Assessment: verdict.Worse},
+				{KPI: collectors.Containment, Assessment: verdict.Better}, {KPI: collectors.KPI{Name: question}, Assessment: verdict.Worse},
 			}}},
 		}}
 	}
 	text := verdictText(t, worse("Tool error rate"), "")
 	require.Contains(t, text, "Bot bank: too few chats (1 chat, 2 in the baseline)\n")
 	require.Contains(t, text, "bot-exporter why 'Tool error rate' --from=2026-03-09T08:00:00Z --bot=shop\n")
-	require.Contains(t, verdictText(t, worse(""), ""), "bot-exporter report --from=2026-03-09T08:00:00Z --bot=shop\n")
 
 	text = verdictText(t, verdict.Result{
 		Comparison: verdict.Comparison{Verdict: verdict.Worse},
@@ -90,8 +89,8 @@ func TestApprovalPointsOutAChangedEvaluationScore(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			text := verdictText(t, r, "")
-			require.Regexp(t, `Score by evaluator: toxicity +0.05 +0.60 +\+0.55 +±0.10 +changed\n`, text)
-			require.Contains(t, text, "but an evaluation score changed. Check the change before you keep the release.\n")
+			require.Regexp(t, `Score by evaluator: toxicity +0.05 +0.60 +\+0.55 +±0.10 +none +changed\n`, text)
+			require.Contains(t, text, `Check the rows that say "changed" before you keep the release.`)
 		})
 	}
 }
@@ -111,5 +110,5 @@ func TestVerdictNamesTheToleranceThatExcusesAChange(t *testing.T) {
 	cost := verdict.Change{Old: 0.00001, New: 0.00004, Difference: 0.00003, Tolerance: 0.0001, Assessment: verdict.WithinTolerance}
 	cost.Name, cost.Unit = "Cost per chat in EUR", collectors.UnitMoney
 	r := verdict.Result{Comparison: verdict.Comparison{Verdict: verdict.MayStay, Old: 100, New: 100, KPIs: []verdict.Change{cost}}}
-	require.Contains(t, verdictText(t, r, ""), "within tolerance\nCost per chat in EUR has a tolerance of 0.00010.\n")
+	require.Regexp(t, ` 0\.00010 +within tolerance\n`, verdictText(t, r, ""))
 }

@@ -68,7 +68,7 @@ func (g *gate) decide(ctx context.Context, p *eventInput, o verdictOptions) (*ve
 	}
 	deadline := g.now().Add(g.timeout)
 	// Once the chats of the period have finished, further events cannot change the result.
-	if finished := o.to.Add(verdictIdleTimeout + time.Minute); !o.to.IsZero() && finished.Before(deadline) {
+	if finished := o.to.Add(verdict.QuietTime + time.Minute); !o.to.IsZero() && finished.Before(deadline) {
 		deadline = finished
 	}
 	return g.wait(ctx, deadline, judge)
@@ -117,14 +117,14 @@ func stoppedWaiting(ctx context.Context) error {
 }
 
 // needsMoreChats reports whether a lack of chats is the only reason why there is no verdict.
-func needsMoreChats(r *verdict.Result) bool { return r.Verdict == "too few chats" }
+func needsMoreChats(r *verdict.Result) bool { return r.Verdict == verdict.TooFewChats }
 
 // exitCode returns the exit code for a result. Only an explicit approval and --too-few=pass yield 0.
 func (g *gate) exitCode(r *verdict.Result) int {
 	switch {
-	case r.Verdict == "may stay":
+	case r.Verdict == verdict.MayStay:
 		return 0
-	case r.Verdict == "worse":
+	case r.Verdict == verdict.Worse:
 		return exitWorse
 	case g.tooFew != tooFewPass || !needsMoreChats(r):
 		return exitUndecided

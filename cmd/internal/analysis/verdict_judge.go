@@ -15,11 +15,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 )
 
-// verdictIdleTimeout is how long a chat must be idle before the verdict command treats it as
-// finished. It replaces the idle timeouts of all channels, because longer timeouts would hide
-// abandoned chats right after a release.
-const verdictIdleTimeout = 10 * time.Minute
-
 // verdictOptions select the release to judge and the chats to judge it by.
 type verdictOptions struct {
 	old, new     string // versions or CloudEvents sources of the two releases; empty when comparing periods
@@ -59,23 +54,28 @@ const maxPercentage = 1_000_000
 
 // readAndJudge is judgeRelease for the events that p.ranges selects.
 func (p *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdict.Result, error) {
-	cfg := p.cfg.KPIs
-	s := &cfg.Session
-	s.IdleTimeout, s.OperatorTimeout, s.IdleTimeouts = verdictIdleTimeout, verdictIdleTimeout, nil
-	collector, set := verdict.NewCollector(cfg, o.old, o.new)
+	zone := p.cfg.KPIs.Session.Location
+	collector, set := verdict.NewCollector(p.cfg.KPIs, o.old, o.new)
 	set.FactsOnly()
-	collector.Bot, collector.Channel, collector.Segment, collector.Configured = o.bot, o.channel, o.segment, &p.cfg.KPIs.Session
-	if _, err := p.read(ctx, set); err != nil {
+	collector.Bot, collector.Channel, collector.Segment = o.bot, o.channel, o.segment
+	if _, err := p.readEvents(ctx, set); err != nil {
 		return nil, err
 	}
+	// An export can end in the middle of chats, which then look abandoned. The baseline has no such chats, so they stay open and
+	// are left out, unless the whole file is too short for that.
+	stored := p.storedRange(set, zone)
+	end := time.Unix(0, set.Clock()).Add(-verdict.QuietTime)
+	if p.file != nil && stored.Length() <= 2*verdict.QuietTime {
+		p.closeLastChats(set)
+		if quietSince := time.Now().Add(-verdict.QuietTime); quietSince.Before(stored.To) {
+			end = quietSince
+		} else {
+			end = stored.To
+		}
+	}
+	collector.Finish()
 	if err := checkFilterMatched(collector.Reader, set); err != nil {
 		return nil, err
-	}
-	end := time.Unix(0, set.Clock()).Add(-verdictIdleTimeout)
-	// An export can end in the middle of chats, which then look abandoned. The baseline has no such
-	// chats, so they are left out, unless the whole file is too short for that.
-	if stored := p.storedRange(set, s.Location); p.file != nil && stored.Length() > 2*verdictIdleTimeout {
-		end = stored.To.Add(-verdictIdleTimeout)
 	}
 	if !o.to.IsZero() && o.to.Before(end) {
 		end = o.to
@@ -85,7 +85,7 @@ func (p *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdi
 	if err != nil {
 		return nil, err
 	}
-	if stored := p.storedRange(set, s.Location); r.Since.After(stored.To) {
+	if r.Since.After(stored.To) {
 		fmt.Fprintf(p.std.Err, "There are no events after the release. The available events are %s.\n", stored)
 	}
 	return r, nil

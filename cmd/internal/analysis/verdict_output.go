@@ -27,20 +27,20 @@ func printVerdict(out io.Writer, r *verdict.Result, bot string, next followUp) e
 	fmt.Fprintf(w, "Compared %s since %s with %s %s.\n\n", cli.Plural(r.New, "chat"), r.Since.UTC().Format(time.RFC3339),
 		cli.Plural(r.Old, "chat"), describeBaseline(r.BaselineDays))
 	if printComparisons(w, r) {
-		fmt.Fprint(w, "A change is significant if it is larger than its margin of error. \"pp\" means percentage points.\n\n")
+		fmt.Fprint(w, "A change is significant if it is larger than its margin of error, and worse if it also exceeds its tolerance. "+
+			"\"pp\" means percentage points.\n\n")
 	}
 	printNotes(w, r)
 	switch {
 	case r.Verdict == verdict.Worse:
 		printWorse(w, r, bot, next)
 	case r.Verdict == verdict.TooFewChats && len(r.Doubts) > 0:
-		fmt.Fprintf(w, "Verdict: there are signs of harm, but too few chats to judge the release. Try again after %s.\n",
-			cli.Plural(r.ChatsNeeded, "more chat"))
+		printDoubt(w, r, bot, next)
 	case r.Verdict == verdict.TooFewChats:
 		fmt.Fprintf(w, "Verdict: there are too few chats to judge the release. Try again after %s.\n",
 			cli.Plural(r.ChatsNeeded, "more chat"))
-	case hasChangedScore(r):
-		fmt.Fprintln(w, "Verdict: no KPI is significantly worse, but an evaluation score changed. Check the change before you keep the release.")
+	case hasChange(r):
+		fmt.Fprintln(w, "Verdict: no KPI is significantly worse. Check the rows that say \"changed\" before you keep the release.")
 	default:
 		fmt.Fprintln(w, "Verdict: no KPI is significantly worse, so you can keep the release.")
 	}
@@ -71,13 +71,13 @@ func isWorse(k verdict.Change) bool { return k.Assessment == verdict.Worse }
 
 func isChanged(k verdict.Change) bool { return k.Assessment == verdict.Changed }
 
-// needsAttention reports whether a KPI is worse or an evaluation score changed.
+// needsAttention reports whether a KPI is worse or a number of unknown direction changed.
 func needsAttention(c *verdict.Comparison) bool {
 	return slices.ContainsFunc(c.KPIs, isWorse) || slices.ContainsFunc(c.KPIs, isChanged)
 }
 
-// hasChangedScore reports whether an evaluation score changed for any bot, or for all bots together.
-func hasChangedScore(r *verdict.Result) bool {
+// hasChange reports whether a number of unknown direction changed for any bot, or for all bots together.
+func hasChange(r *verdict.Result) bool {
 	return slices.ContainsFunc(r.KPIs, isChanged) ||
 		slices.ContainsFunc(r.Bots, func(b verdict.BotResult) bool { return slices.ContainsFunc(b.KPIs, isChanged) })
 }
@@ -112,7 +112,7 @@ func printChanges(w io.Writer, c *verdict.Comparison) bool {
 	if len(c.KPIs) == 0 || onlyNoise {
 		return false
 	}
-	fmt.Fprintln(w, "KPI\tOld\tNew\tChange\tMargin of error\tResult")
+	fmt.Fprintln(w, "KPI\tOld\tNew\tChange\tMargin of error\tTolerance\tResult")
 	for i := range c.KPIs {
 		k := &c.KPIs[i]
 		result, sign := k.Assessment, "+"
@@ -122,14 +122,12 @@ func printChanges(w io.Writer, c *verdict.Comparison) bool {
 		if k.Difference < 0 && formatDifference(k.Unit, -k.Difference) != formatDifference(k.Unit, 0) {
 			sign = "-"
 		}
-		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\n", printable(k.Name), report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
-			sign, formatDifference(k.Unit, math.Abs(k.Difference)), formatDifference(k.Unit, k.Margin), result)
-	}
-	for i := range c.KPIs {
-		// The tolerance for costs has a minimum, so even a large relative rise can be within it.
-		if k := &c.KPIs[i]; k.Assessment == verdict.WithinTolerance {
-			fmt.Fprintf(w, "%s has a tolerance of %s.\n", printable(k.Name), formatDifference(k.Unit, k.Tolerance))
+		tolerance := "none"
+		if k.Tolerance > 0 {
+			tolerance = formatDifference(k.Unit, k.Tolerance)
 		}
+		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\t%s\n", printable(k.Name), report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
+			sign, formatDifference(k.Unit, math.Abs(k.Difference)), formatDifference(k.Unit, k.Margin), tolerance, result)
 	}
 	if len(c.NotMeasured) > 0 {
 		fmt.Fprintf(w, "Not measured: %s.\n", strings.Join(c.NotMeasured, ", "))
@@ -145,13 +143,40 @@ func formatDifference(unit collectors.Unit, size float64) string {
 	return report.FormatValue(unit, size)
 }
 
-// printNotes prints the findings that are not KPIs.
-func printNotes(w io.Writer, r *verdict.Result) {
-	paragraph := func(lines []string) {
-		if len(lines) > 0 {
-			fmt.Fprint(w, strings.Join(lines, "\n"), "\n\n")
+func printParagraph(w io.Writer, lines []string) {
+	if len(lines) > 0 {
+		fmt.Fprint(w, strings.Join(lines, "\n"), "\n\n")
+	}
+}
+
+// adjustmentNotes says where the comparison weights or omits chats with a noticeable effect.
+func adjustmentNotes(r *verdict.Result) (lines []string) {
+	for i := range r.Bots {
+		b := &r.Bots[i]
+		if min(b.Old, b.New) < minChatsForTable {
+			continue
+		}
+		for _, note := range b.Notes {
+			if len(r.Bots) > 1 {
+				note = "Bot " + b.Bot + ": " + note
+			}
+			lines = append(lines, printable(note))
 		}
 	}
+	if lines != nil {
+		lines = append(lines, "The comparison gives very active users less weight, leaves out untypical days, and adjusts for the mix of chats.")
+	}
+	const noticeableShare = 0.05
+	if float64(r.Unfinished) > noticeableShare*float64(r.New) {
+		lines = append(lines, fmt.Sprintf("The comparison leaves out %s that had not finished.", cli.Plural(r.Unfinished, "chat")))
+	}
+	return lines
+}
+
+// printNotes prints the findings that are not KPIs.
+func printNotes(w io.Writer, r *verdict.Result) {
+	paragraph := func(lines []string) { printParagraph(w, lines) }
+	paragraph(adjustmentNotes(r))
 	var shifts, rejections, doubts []string
 	for _, m := range r.Shifts {
 		shifts = append(shifts, fmt.Sprintf("Chats with %s went from %.0f%% to %.0f%% of all chats.", printable(m.Name), 100*m.Old, 100*m.New))
@@ -188,15 +213,28 @@ func printWorse(w io.Writer, r *verdict.Result, bot string, next followUp) {
 	} else {
 		fmt.Fprintln(w, "Verdict: significantly more events are rejected with the new release, so its KPIs cannot be trusted.")
 	}
-	from := timeFlag("from", r.Since)
-	switch i := slices.IndexFunc(changes, func(k verdict.Change) bool { return isWorse(k) && k.Question != "" }); {
-	case len(r.Rejections) > 0:
+	if i := slices.IndexFunc(changes, isWorse); len(r.Rejections) == 0 {
+		printWhyCommand(w, r, bot, changes[i].Name, next)
+	} else {
 		fmt.Fprintln(w, "To see why events are rejected, run:", next.check)
-	case i >= 0:
-		fmt.Fprintln(w, "To look for the cause, run:", next.command(bot, "why", changes[i].Question, from))
-	case next.segment != "": // The report command has no filter for segments.
-		fmt.Fprintln(w, "To compare the segment with the others, see the table of segments in the output of:", next.command(bot, "report", from))
-	default: // The why command has no question about costs, traffic or missing events.
-		fmt.Fprintln(w, "To look for the cause, run:", next.command(bot, "report", from))
+	}
+}
+
+// printDoubt prints the verdict for a release that is in doubt, and a command that looks for the cause of the first doubt.
+func printDoubt(w io.Writer, r *verdict.Result, bot string, next followUp) {
+	fmt.Fprintf(w, "Verdict: the release is in doubt. Investigate the doubts above, or try again after %s.\n",
+		cli.Plural(r.ChatsNeeded, "more chat"))
+	question := r.Question
+	if i := slices.IndexFunc(r.Bots, func(b verdict.BotResult) bool { return b.Question != "" }); i >= 0 {
+		question, bot = r.Bots[i].Question, r.Bots[i].Bot
+	}
+	if question != "" {
+		printWhyCommand(w, r, bot, question, next)
+	}
+}
+
+func printWhyCommand(w io.Writer, r *verdict.Result, bot, question string, next followUp) {
+	if isSafeToPaste(question) { // the name can contain an evaluator or a currency
+		fmt.Fprintln(w, "To look for the cause, run:", next.command(bot, "why", question, timeFlag("from", r.Since)))
 	}
 }

@@ -50,7 +50,7 @@ func (p *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (foun
 		return false, nil
 	}
 	defer disconnect()
-	since, end := o.from, p.largeStream.To.Add(-verdictIdleTimeout)
+	since, end := o.from, p.largeStream.To.Add(-verdict.QuietTime)
 	searchEnd := p.largeStream.To.Add(time.Nanosecond)
 	if !o.to.IsZero() && o.to.Before(end) {
 		end, searchEnd = o.to, o.to.Add(time.Nanosecond)
@@ -66,8 +66,11 @@ func (p *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (foun
 	needed := []report.TimeRange{{From: since.Add(-verdictHistory), To: end}}
 	if o.new == "" {
 		// The stream may grow before it is read, which can change the days to compare with.
-		for _, lag := range append(verdict.Lags(end.Sub(since)), verdict.Lags(end.Sub(since)+verdictIdleTimeout)...) {
-			needed = append(needed, report.TimeRange{From: since.Add(-lag), To: end.Add(-lag)})
+		zone := p.cfg.KPIs.Session.Location
+		span := report.TimeRange{From: since.In(zone), To: end.In(zone)}
+		grown := report.TimeRange{From: span.From, To: span.To.Add(verdict.QuietTime)}
+		for _, days := range append(lookback.BaselineDays(span), lookback.BaselineDays(grown)...) {
+			needed = append(needed, lookback.DaysEarlier(span, days))
 		}
 	}
 	p.ranges = lookback.Pad(needed, verdictMargin, verdictMargin, p.largeStream.To)

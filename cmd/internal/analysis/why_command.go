@@ -69,17 +69,17 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if err := checkFilterMatched(cases.Reader, set); err != nil {
 			return 1, err
 		}
-		if question.AboutSegment && len(cases.Segments()) == 0 {
+		if question.AboutSegment && len(cases.Names(chats.Segment)) == 0 {
 			return 1, errors.New("found no segments to analyze; check that the bot sends the segment field")
 		}
-		if d := cases.Missing; d != nil && p.file != nil && p.file.Log != nil && (d != why.Fallbacks || !p.file.Log.Summary.HasFallbacks) {
-			return 1, fmt.Errorf("this KPI is unknown, because the chat log has no %s", d.Name)
+		if d := cases.Missing; d != "" && p.file != nil && p.file.Log != nil && (d != why.Fallbacks || !p.file.Log.Summary.HasFallbacks) {
+			return 1, fmt.Errorf("this KPI is unknown, because the chat log has no %s", d)
 		}
 		answer := cases.Explain(span.From, span.To)
 		judgedUntil := cases.JudgedUntil()
 		// An export can end in the middle of chats, which then look abandoned. A problem that seems to
 		// begin only in those last minutes is therefore not reported.
-		cut := stored.To.Add(-question.IdleTimeout())
+		cut := stored.To.Add(-cases.IdleTime())
 		if p.file != nil && span.From.IsZero() && answer.Since.After(cut) && cut.After(stored.From) {
 			answer, judgedUntil = cases.Explain(span.From, cut), cut
 		}
@@ -97,7 +97,9 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if judgedUntil.Before(span.To) {
 			result.excludedAfter = judgedUntil
 		}
+		result.fromRelease = result.release != nil && result.release.At.Sub(span.From).Abs() < time.Minute
 		if format == "json" {
+			result.writeWeighting(std.Err)
 			return 0, cli.WithOutput(flags.Output, std.Out, result.writeJSON)
 		}
 		return 0, cli.WithOutput(flags.Output, std.Out, result.writeText)

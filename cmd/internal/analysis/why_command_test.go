@@ -60,10 +60,14 @@ Check the bot itself, its latest release, and the services that every chat depen
 	}
 }
 
-func TestWhyThresholdsMatchTheAlerts(t *testing.T) {
-	alerts := rules.Defaults().Alerts
-	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotAnswersSlow").Above, why.SlowAnswer)
-	require.EqualValues(t, rules.Settings[rules.Quantile](alerts, "BotHandoverWaitLong").Above, why.LongWait)
+func TestWhyExaminesEveryKPIThatAReportTests(t *testing.T) {
+	for _, m := range collectors.Catalog() {
+		for _, k := range m.KPIs {
+			if _, err := why.Lookup(k.Name); k.Testable() && (len(k.GroupBy) == 0 || k.NoDirection) {
+				require.NoError(t, err)
+			}
+		}
+	}
 }
 
 // Every name that the why command accepts must be an existing alert or KPI. An alert's text must
@@ -75,6 +79,13 @@ func TestWhyQuestionsMatchAlertsAndKPIs(t *testing.T) {
 			known[k.Name] = true
 		}
 	}
+	for _, m := range []chats.Measure{
+		chats.CostPerChat, chats.TokensPerChat, chats.BotMessagesPerChat, chats.UnengagedRate, chats.SingleMessageRate, chats.ChatsWithCost,
+		chats.ChatsWithFallback, chats.RepeatedRate, chats.UnpricedRate,
+	} {
+		known[m.Name] = true
+	}
+	known["Slow reply rate"], known["Chats with a user message"] = true, true // only verdict has these
 	for _, name := range why.Names() {
 		if !strings.HasPrefix(name, "Bot") {
 			require.Contains(t, known, name)

@@ -19,6 +19,7 @@ type whyResult struct {
 	why.Answer
 	question      *why.Question
 	release       *chats.Release // release near the time of the change; nil if there is none
+	fromRelease   bool           // --from is the time of that release, as in the command that verdict suggests
 	excludedAfter time.Time      // chats that were active after this time have no outcome yet; zero if none is left out
 	link          string         // URL template in which {chat} stands for a chat ID; optional
 	zone          *time.Location
@@ -37,10 +38,10 @@ func (r *whyResult) writeText(out io.Writer) error {
 		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.segment))
 	}
 	if all := r.overall(); r.Since.IsZero() {
-		fmt.Fprintf(out, "Overall, %s.\n", q.Describe(all.Percent(), countCases(all.All, q.Cases)))
+		fmt.Fprintf(out, "Overall, %s.\n", printable(q.Describe(all.Percent(), countCases(all.All, q.Cases))))
 	} else {
 		fmt.Fprintf(out, "Since %s, %s, compared with %.0f%% before.\n", clock(r.Since),
-			q.Describe(r.Now.Percent(), countCases(r.Now.All, q.Cases)), r.Before.Percent())
+			printable(q.Describe(r.Now.Percent(), countCases(r.Now.All, q.Cases))), r.Before.Percent())
 	}
 	if other := r.OtherRate; other != nil {
 		all := other.Now.Plus(other.Before)
@@ -53,10 +54,14 @@ func (r *whyResult) writeText(out io.Writer) error {
 		fmt.Fprintf(out, "This answer may be wrong, because %.1f%% of all events were rejected since %s, compared with %.1f%% before. "+
 			"To see why, run: %s\n", rise.Now.Percent(), clock(rise.Since), rise.Before.Percent(), r.next.check)
 	}
+	r.writeWeighting(out)
 	steps := r.segmentSteps()
 	if r.release != nil && !q.ServiceDesk {
-		steps = append(steps, fmt.Sprintf("The bot %s had a release at %s. To check that release, run: %s",
-			r.release.Bot, clock(r.release.At), r.next.command(r.release.Bot, "verdict", timeFlag("from", r.release.At))))
+		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, clock(r.release.At))
+		if r.Causes != nil && !r.fromRelease { // otherwise, verdict would only suggest this command again
+			step += " To check that release, run: " + r.next.command(r.release.Bot, "verdict", timeFlag("from", r.release.At))
+		}
+		steps = append(steps, step)
 	}
 	err := printWhy(out, q, r.Answer, advice{steps, r.next.segment != "", r.examinedOnlySegments()}, r.link)
 	if err == nil && r.Causes == nil && !r.excludedAfter.IsZero() {
@@ -67,6 +72,13 @@ func (r *whyResult) writeText(out io.Writer) error {
 		return err
 	}
 	return r.read.writeText(out, r.Since)
+}
+
+// writeWeighting says so if the low weight of very active users changes the rate noticeably.
+func (r *whyResult) writeWeighting(out io.Writer) {
+	if r.Weighted != nil {
+		fmt.Fprintf(out, "The search for causes gives very active users less weight, which changes this rate to %.0f%%.\n", *r.Weighted)
+	}
 }
 
 // examinedOnlySegments reports whether the task was to find the segment that an alert is about.

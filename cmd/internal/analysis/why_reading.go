@@ -48,8 +48,9 @@ func (p *eventInput) readCases(ctx context.Context, q *why.Question, scope whySc
 		cases, set := why.New(q, p.cfg.KPIs)
 		set.FactsOnly()
 		cases.Bot, cases.Channel, cases.Segment, cases.Periods = scope.bot, scope.channel, scope.segment, read.Periods
-		p.ranges = read.Ranges
+		cases.Until, p.ranges = scope.span.To, read.Ranges
 		_, err = p.read(ctx, set)
+		cases.Finish()
 		share := float64(cases.Matched) / float64(request.Budget)
 		if err != nil || final || !read.partial || share >= rareShare {
 			return cases, set, read, err

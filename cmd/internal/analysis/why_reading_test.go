@@ -43,7 +43,7 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 			_, err = p.read(t.Context(), wholeSet)
 			require.NoError(t, err)
 			from := read.Periods[len(read.Periods)-1].From
-			got, want := part.Compare(from, simulatedEnd), whole.Compare(from, simulatedEnd)
+			got, want := part.Explain(from, simulatedEnd), whole.Explain(from, simulatedEnd)
 			require.Positive(t, want.Before.Bad)
 			require.Equal(t, want.Now, got.Now)
 			require.Equal(t, want.Before, got.Before)

@@ -18,7 +18,7 @@ func TestReportSuggestsOnlyWhyCommandsThatWork(t *testing.T) {
 		"shell syntax":         {"CSAT score", `$(a) "b"`, "c;d", `bot-exporter why 'CSAT score' --bot='$(a) "b"' --channel='c;d'` + rest},
 		"quote in the bot":     {"CSAT score", "a'b", "", ""},
 		"backslash in channel": {"CSAT score", "shop", `a\`, ""},
-		"unsupported KPI":      {"Run success rate", "shop", "", ""},
+		"unsupported KPI":      {"Unique users", "shop", "", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want, SuggestWhy([]string{"--nats.stream=S"})(c.kpi, report.Pair{Bot: c.bot, Channel: c.channel}, day))

@@ -29,6 +29,7 @@ func TestColumnSumsEqualMetrics(t *testing.T) {
 		at, e := sim.Next()
 		set.Apply(at.UnixNano(), e, nil)
 	}
+	rows.Finish()
 	var scrape, out bytes.Buffer
 	require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&scrape, expose.Options{Format: expfmt.FmtText}))
 	written, err := rows.Write(&out, Table{Zone: time.UTC})
@@ -38,7 +39,9 @@ func TestColumnSumsEqualMetrics(t *testing.T) {
 	require.NoError(t, err)
 	require.Len(t, lines, 1+written.Rows)
 	unassigned := map[string]float64{}
-	rows.eachCounter(&rows.Unassigned, func(name string, v float64, _ bool) { unassigned[name] = v })
+	for _, column := range rows.numericColumns() {
+		unassigned[column.name] = column.InPart(&rows.unassigned)
+	}
 	number := func(text string) float64 {
 		v, err := strconv.ParseFloat(text, 64)
 		require.NoError(t, err)

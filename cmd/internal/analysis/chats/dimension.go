@@ -57,10 +57,10 @@ func (t DimensionValue) Quoted() string {
 	return t.String()
 }
 
-// UsedValues returns the input type, provider, model, tool, blocking guardrail or custom event name
+// usedValues returns the input type, provider, model, tool, blocking guardrail or custom event name
 // that an event involves. If a call failed, its model or tool is returned twice: without and with
 // the error. Unused array elements have an empty name.
-func UsedValues(f *session.Fact) [3]DimensionValue {
+func usedValues(f *session.Fact) [3]DimensionValue {
 	switch f.Kind {
 	case event.MessageUser:
 		return [3]DimensionValue{{Input, f.Input.String(), ""}}

@@ -16,7 +16,11 @@ type (
 	decimal float64
 	// chatID is a cell that a spreadsheet must never convert, whatever it looks like.
 	chatID string
+	// unknownFlag is a Boolean cell without a value. It is false in CSV and null in JSON.
+	unknownFlag struct{}
 )
+
+func (unknownFlag) String() string { return "false" }
 
 func formatNumber(v float64) string { return strconv.FormatFloat(v, 'f', -1, 64) }
 
@@ -25,6 +29,8 @@ func formatCSV(v any) string {
 	switch v := v.(type) {
 	case decimal:
 		return report.WithDecimalPoint(formatNumber(float64(v)))
+	case int64:
+		return strconv.FormatInt(v, 10)
 	case time.Time:
 		return v.Format(time.RFC3339)
 	}
@@ -55,6 +61,8 @@ func formatExcel(v any) string {
 			return fmt.Sprintf("=%.0f/1000000000", f*nano)
 		}
 		return formatNumber(float64(v))
+	case int64:
+		return strconv.FormatInt(v, 10)
 	case time.Time:
 		return v.Format(time.DateTime)
 	case chatID:

@@ -20,6 +20,7 @@ func exportCSV(t *testing.T, story string) [][]string {
 	rows, set := NewRows(collectors.Defaults())
 	scenario.Apply(t, set, story)
 	var table bytes.Buffer
+	rows.Finish()
 	_, err := rows.Write(&table, Table{Zone: time.UTC})
 	require.NoError(t, err)
 	lines, err := csv.NewReader(&table).ReadAll()

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/csv"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
@@ -38,6 +37,7 @@ func TestTablesMatchGoldenFile(t *testing.T) {
 		rows, set := NewRows(collectors.Defaults())
 		rows.Bot, rows.Channel = "shop", c.channel
 		scenario.Apply(t, set, string(a.Files[0].Data))
+		rows.Finish()
 		var table bytes.Buffer
 		written, err := rows.Write(&table, Table{Span: c.in, Zone: time.UTC, Excel: c.excel})
 		require.NoError(t, err)
@@ -45,23 +45,20 @@ func TestTablesMatchGoldenFile(t *testing.T) {
 		for _, r := range rows.Releases {
 			text += fmt.Sprintf("%s released at %s\n", r.Bot, r.At.UTC().Format(time.TimeOnly))
 		}
-		for _, source := range slices.Sorted(maps.Keys(rows.SourceStart)) {
-			text += fmt.Sprintf("%s since %s\n", source, rows.SourceStart[source].UTC().Format(time.TimeOnly))
-		}
 		have.Files = append(have.Files, txtar.File{Name: name, Data: []byte(text + describeTable(t, table.Bytes(), c.excel))})
 	}
 	rows, set := NewRows(collectors.Defaults())
 	scenario.Apply(t, set, string(a.Files[0].Data))
 	last, users := txtar.File{Name: "last events"}, map[uint64]int{0: 0}
-	require.NoError(t, rows.Each(func(r *Row) error {
-		if r.End.Session != 0 {
+	rows.Finish()
+	for _, r := range rows.chats {
+		if r.Ended {
 			if _, known := users[r.User]; !known {
 				users[r.User] = len(users)
 			}
-			last.Data = fmt.Appendf(last.Data, "%s of person %d at %s\n", r.Chat, users[r.User], time.Unix(0, r.Last).UTC().Format(time.TimeOnly))
+			last.Data = fmt.Appendf(last.Data, "%s of person %d at %s\n", r.ID, users[r.User], time.Unix(0, r.Last).UTC().Format(time.TimeOnly))
 		}
-		return nil
-	}))
+	}
 	have.Files = append(have.Files, last)
 	slices.SortFunc(have.Files[1:], func(a, b txtar.File) int { return strings.Compare(a.Name, b.Name) })
 	golden.File(t, file, string(txtar.Format(have)))
@@ -78,7 +75,7 @@ func TestEndedChatsAreFollowedByOpenChatsInTheOrderOfOpening(t *testing.T) {
 		}
 	}
 	for _, line := range exportCSV(t, story.String())[1:] {
-		got = append(got, line[slices.Index(columnNames, "chat")])
+		got = append(got, line[slices.Index(attributeColumns, "chat")])
 	}
 	require.Equal(t, want, got)
 }

@@ -13,33 +13,20 @@ import (
 // WriteJSON writes an array with one object per chat, each on its own line. The keys are the column names of the CSV format, and a
 // value that is not known is null.
 func (r *Rows) WriteJSON(w io.Writer, table Table) (Written, error) {
-	out, names := bufio.NewWriter(w), r.header()
+	out, names := bufio.NewWriter(w), header(r.numericColumns())
 	for i, name := range names {
 		names[i] = string(appendJSON(nil, name)) + ":"
 	}
 	var line []byte
 	separator := "[\n"
-	written, err := r.eachInSpan(table.Span, func(row *Row) error {
-		line, separator = append(append(line[:0], separator...), '{'), ",\n"
-		column := 0
-		add := func(v any) {
-			line = append(appendJSON(append(line, names[column]...), v), ',')
-			column++
+	written, err := r.eachInSpan(table, func(cells []any) error {
+		line = append(line[:0], separator+"{"...)
+		separator = ",\n"
+		for i, cell := range cells {
+			line = append(line, names[i]...)
+			line = appendJSON(line, cell)
+			line = append(line, ',')
 		}
-		for _, v := range row.columnValues(table.Zone) {
-			if _, isOutcome := v.(bool); isOutcome && !row.End.Started {
-				v = nil
-			}
-			add(v)
-		}
-		r.eachCounter(&row.Counters, func(name string, v float64, _ bool) {
-			if name == counterDefs[CSAT].name && v == 0 {
-				add(nil)
-			} else {
-				add(decimal(v))
-			}
-		})
-		add(row.Names[Segment])
 		line[len(line)-1] = '}'
 		_, err := out.Write(line)
 		return err
@@ -58,7 +45,7 @@ func (r *Rows) WriteJSON(w io.Writer, table Table) (Written, error) {
 // appendJSON appends a cell as a JSON value. An empty cell is null.
 func appendJSON(b []byte, cell any) []byte {
 	switch v := cell.(type) {
-	case nil:
+	case nil, unknownFlag:
 		return append(b, "null"...)
 	case bool:
 		return strconv.AppendBool(b, v)

@@ -11,6 +11,34 @@ import (
 
 const day = 24 * time.Hour
 
+// DaysEarlier returns the same hours as r on an earlier day. The hours follow the clock of r's time zone, also across a change to
+// or from daylight saving time.
+func DaysEarlier(r report.TimeRange, days int) report.TimeRange {
+	if days == 0 {
+		return r
+	}
+	same := report.TimeRange{From: r.From.AddDate(0, 0, -days), To: r.To.AddDate(0, 0, -days)}
+	if same.To.Before(same.From) { // the clock was set back during r
+		same.To = same.From.Add(r.Length())
+	}
+	return same
+}
+
+// BaselineDays returns how many days the periods of a baseline lie before the given period, in ascending order. The periods do
+// not overlap.
+func BaselineDays(span report.TimeRange) []int {
+	const maxPeriods, maxLookback = 14, 28
+	step := max(1, int(span.Length()/day))
+	for !DaysEarlier(span, step).To.Before(span.From) {
+		step++
+	}
+	list := []int{step}
+	for days := 2 * step; days <= maxLookback && len(list) < maxPeriods; days += step {
+		list = append(list, days)
+	}
+	return list
+}
+
 // Merge returns ranges that cover the same times as the given ranges, in ascending order and without
 // overlaps. It drops empty ranges.
 func Merge(ranges []report.TimeRange) (merged []report.TimeRange) {

@@ -120,3 +120,14 @@ func TestSearchStopsOnceItHasFoundEnough(t *testing.T) {
 		}
 	}
 }
+
+func TestEarlierDaysHaveTheSameHoursAcrossADaylightSavingChange(t *testing.T) {
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	require.NoError(t, err)
+	at := func(day, hour int) time.Time { return time.Date(2026, 3, day, hour, 0, 0, 0, berlin) }
+	monday := report.TimeRange{From: at(30, 8), To: at(30, 10)}
+	require.Equal(t, report.TimeRange{From: at(27, 8), To: at(27, 10)}, DaysEarlier(monday, 3))
+	require.Equal(t, 1, BaselineDays(monday)[0])
+	shortDay := report.TimeRange{From: at(28, 12), To: at(29, 12).Add(30 * time.Minute)} // 23.5 hours
+	require.Equal(t, 2, BaselineDays(shortDay)[0], "the periods must not overlap")
+}

@@ -134,7 +134,7 @@ func (c *chooser) withEarlierDays(r report.TimeRange, skip int) []report.TimeRan
 	oldest := min(max(int(r.From.Sub(c.extent.From)/day), skip+3), (skip/7+1)*7)
 	periods := []report.TimeRange{r}
 	for _, days := range []int{skip + 1, skip + 2, oldest} {
-		periods = append(periods, report.TimeRange{From: r.From.AddDate(0, 0, -days), To: r.To.AddDate(0, 0, -days)})
+		periods = append(periods, DaysEarlier(r, days))
 	}
 	return periods
 }

@@ -73,7 +73,7 @@ func sameKindOfDay(a, b *period) bool { return math.Abs(a.weekend-b.weekend) < 0
 // lasting change, and incidents.
 func (b baseline) typical(now *period, previousRelease time.Time) baseline {
 	b = b.prefer(func(m *measurement) bool { return sameKindOfDay(m.period, now) })
-	b = b.prefer(func(m *measurement) bool { return !m.from.Before(previousRelease) })
+	b = b.prefer(func(m *measurement) bool { return !m.From.Before(previousRelease) })
 	if len(b.days) < 3 {
 		return b
 	}

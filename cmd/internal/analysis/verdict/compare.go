@@ -1,12 +1,16 @@
 package verdict
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 const (
@@ -18,23 +22,28 @@ const (
 	detectableChange = 0.05 // margin of sampling error that containment may have in an approved release
 	sufficientZ      = 2.25 // standard errors in that margin
 	minUsers         = 50   // users needed on each side to approve a release
+	// minBaselineDays is the number of typical days that show how much a KPI varies between days.
+	minBaselineDays = 4
 	// maxSilentChats is how many chats the baseline may have in the time since the bot's last chat.
 	maxSilentChats = 100
 )
 
 // comparer compares one group of chats, which is either one bot or all bots together.
 type comparer struct {
+	*Collector
 	*periods
 	Comparison
 	strata          strata
 	previousRelease time.Time // zero if unknown
 	pooled          bool      // the group has several bots
+	incomparable    bool      // the sides served different traffic
 }
 
 // test is the outcome of comparing one KPI.
 type test struct {
 	Change
 	suspect        bool    // the change is severe and probably real, although it may not be significant
+	undecided      bool    // the change exceeds its sampling error, but the baseline is too short to tell it from a bad day
 	samplingMargin float64 // the margin of error without the variation between days
 	users          float64 // on the smaller side
 }
@@ -45,10 +54,15 @@ func (k *kpi) badDirection() float64 { return 1 - 2*oneIf(k.LowIsBad) }
 // compare judges the group. The budget is its share of the accepted false alarms.
 func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	c.Comparison = Comparison{KPIs: []Change{}, NotMeasured: []string{}, Doubts: []string{}}
-	c.Old, c.New = c.chats()
-	c.strata = stratify(c.periods)
-	c.ChatsNeeded = max(minUsers, c.New)
-	kpis := kpisFor(c.periods, t)
+	c.Comparison.Old, c.Comparison.New = c.chats()
+	if reason := c.difference(); reason != "" && !c.pooled {
+		c.incomparable = true
+		c.doubt("", "%s", reason)
+	}
+	// Two versions that run side by side should see the same traffic, so a difference in their mix is normally their own doing.
+	c.strata = stratify(c.periods, c.rate(containment, 0), !c.canary || c.incomparable)
+	c.ChatsNeeded = max(minUsers, c.Comparison.New)
+	kpis := c.kpis(t)
 	// Guards have tolerances so wide that chance rarely exceeds them, so they need no share of their own.
 	others := 1
 	for i := range kpis[1:] {
@@ -57,7 +71,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	alpha := budget * otherKPIsAlpha / float64(others)
 	if result, ok := c.compareKPI(&kpis[0], budget*containmentAlpha); ok && result.users >= minUsers {
 		excess := result.samplingMargin / detectableChange
-		c.ChatsNeeded = max(0, int(math.Ceil(float64(c.New)*(excess*excess-1))))
+		c.ChatsNeeded = max(0, int(math.Ceil(float64(c.Comparison.New)*(excess*excess-1))))
 	}
 	for i := range kpis[1:] {
 		c.compareKPI(&kpis[i+1], alpha)
@@ -65,15 +79,20 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	if !c.canary {
 		c.compareVolume(alpha)
 	}
-	c.compareEvaluators(budget)
+	c.judgeSingleMessages()
+	c.compareUnknownDirections(budget)
 	c.checkLatestReplies()
+	isWorse := slices.ContainsFunc(c.KPIs, func(k Change) bool { return k.Assessment == Worse })
+	if !isWorse && !c.pooled {
+		c.compareSegments(t, budget)
+	}
 	switch {
-	case slices.ContainsFunc(c.KPIs, func(k Change) bool { return k.Assessment == Worse }):
+	case isWorse:
 		c.Verdict, c.ChatsNeeded = Worse, 0
 	case c.ChatsNeeded > 0:
 		c.Verdict = TooFewChats
 	case len(c.Doubts) > 0:
-		c.Verdict, c.ChatsNeeded = TooFewChats, c.New
+		c.Verdict, c.ChatsNeeded = TooFewChats, c.Comparison.New
 	default:
 		c.Verdict = MayStay
 	}
@@ -96,7 +115,8 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
 	}
 	// The mix can explain a difference, but the release may have changed the mix, for example by
 	// assigning other topics. Only the mix of bots is beyond its reach.
-	if predictions != nil && !c.pooled && t.Assessment != Worse {
+	mixIsOwnDoing := !c.pooled && !c.canary
+	if predictions != nil && mixIsOwnDoing && t.Assessment != Worse {
 		raw, _ := c.testKPI(k, nil, 0, alpha)
 		severe := k.scale.severe(raw.Old)
 		switch size := math.Abs(raw.Difference); {
@@ -105,11 +125,14 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
 		case size > severe && size-raw.Margin > severe/2:
 			t = raw
 		case size > severe/3:
-			c.Doubts = append(c.Doubts, fmt.Sprintf("%s is significantly worse unless the changed mix of topics, languages, channels "+
-				"and segments is taken into account. Check whether the release changed that mix.", k.Name))
+			c.doubt(k.Name, "%s is significantly worse unless the changed mix of topics, languages, channels "+
+				"and segments is taken into account. Check whether the release changed that mix.", k.Name)
 		}
 	}
 	c.record(k, &t)
+	if !k.guard {
+		c.explainAdjustments(k, &t)
+	}
 	return t, true
 }
 
@@ -117,15 +140,26 @@ func (c *comparer) record(k *kpi, t *test) {
 	switch {
 	case k.doubt != "":
 		if t.Assessment == Worse {
-			c.Doubts = append(c.Doubts, k.doubt)
+			c.doubt(k.Name, "%s", k.doubt)
 		}
 		return
-	case t.Assessment != Worse && t.suspect:
-		c.Doubts = append(c.Doubts, k.Name+" looks much worse, but the change is within its margin of error.")
-	case t.Assessment != Worse && k.guard:
+	case t.Assessment == Worse:
+	case k.Name == chats.SingleMessageRate.Name: // even a significant rise is only a doubt
+	case t.suspect:
+		c.doubt(k.Name, "%s looks much worse, but the change is within its margin of error.", k.Name)
+	case t.undecided:
+		c.doubt(k.Name, "%s is worse than chance explains, and there are too few earlier days to tell whether that is a usual "+
+			"change from day to day.", k.Name)
+	case k.guard && t.Assessment != WithinTolerance:
 		return
 	}
 	c.KPIs = append(c.KPIs, t.Change)
+}
+
+// doubt adds a doubt. The question is the argument with which the why command investigates it, or "".
+func (c *Comparison) doubt(question, format string, args ...any) {
+	c.Doubts = append(c.Doubts, fmt.Sprintf(format, args...))
+	c.Question = cmp.Or(c.Question, question)
 }
 
 // testKPI measures a KPI in all periods and tests the difference. With predictions, the baseline is
@@ -163,7 +197,7 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 	}
 	old, bad := b.level(daily), k.badDirection()
 	t := test{users: min(old.users, now.users), samplingMargin: margin(b.level(0), bad, sufficientZ, 0), Change: Change{
-		KPI: k.KPI, Question: k.question, JSONKey: k.Key(), Old: old.value, New: now.value, Difference: now.value - old.value,
+		KPI: k.KPI, JSONKey: k.Key(), Old: old.value, New: now.value, Difference: now.value - old.value,
 		Margin: margin(old, bad, quantile, daily), Tolerance: k.tolerance(old.value), Assessment: NotSignificant,
 	}}
 	harm := bad * t.Difference
@@ -178,6 +212,8 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 	case harm > t.Margin:
 		t.Assessment = WithinTolerance
 	}
+	isShort := !c.canary && len(b.days) < minBaselineDays
+	t.undecided = isShort && harm > max(t.Tolerance, margin(b.level(0), bad, normalQuantile(alpha), 0))
 	// An erratic baseline widens the margin without limit, so also compare with its median day alone.
 	usual := b.middle().level(defaultDaily)
 	t.suspect = bad*(now.value-usual.value) >
@@ -188,11 +224,12 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 // compareVolume checks that users still start as many chats as before, and that they have not
 // stopped doing so.
 func (c *comparer) compareVolume(alpha float64) {
-	count := func(p *period, from int64) measurement {
+	count := func(p *period, since time.Time) measurement {
+		from := lookback.DaysEarlier(report.TimeRange{From: since, To: since}, p.days).From.UnixNano()
 		m := measurement{period: p, n: 1}
 		for i := range p.samples {
 			s := &p.samples[i]
-			m.value += oneIf(s.owns && engaged(s) && s.start >= from-int64(p.lag))
+			m.value += oneIf(engaged(s) && s.Start >= from)
 		}
 		return m
 	}
@@ -203,10 +240,10 @@ func (c *comparer) compareVolume(alpha float64) {
 	if !slices.ContainsFunc(c.baseline, func(p *period) bool { return sameKindOfDay(p, c.new) }) {
 		k.tolerance = relative(0.6, 0) // a weekend can only be compared with working days, or the reverse
 	}
-	start, lastChat := c.new.from.UnixNano(), c.new.from.UnixNano()
+	start, lastChat := c.new.From, c.new.From
 	for i := range c.new.samples {
 		if s := &c.new.samples[i]; s.owns {
-			lastChat = max(lastChat, s.start)
+			lastChat = time.Unix(0, s.Start).In(c.location)
 		}
 	}
 	all, active, silence := baseline{k: k}, baseline{k: k}, baseline{k: k}
@@ -216,7 +253,7 @@ func (c *comparer) compareVolume(alpha float64) {
 			active.days = append(active.days, all.days[len(all.days)-1])
 		}
 	}
-	if len(active.days) == 0 || !c.new.to.After(c.new.from) {
+	if len(active.days) == 0 || !c.new.To.After(c.new.From) {
 		return
 	}
 	// A period without any chats may be a gap in the data or a day on which the service is closed. A
@@ -224,12 +261,12 @@ func (c *comparer) compareVolume(alpha float64) {
 	now := count(c.new, start)
 	t := c.test(active.typical(c.new, c.previousRelease), &now, 0, alpha)
 	if t.Assessment == Worse && c.test(all.typical(c.new, c.previousRelease), &now, 0, alpha).Assessment != Worse {
-		c.Doubts = append(c.Doubts, "There are far fewer chats than on the earlier days that had any.")
+		c.doubt(k.Name, "There are far fewer chats than on the earlier days that had any.")
 		return
 	}
 	c.record(k, &t)
 	if usual := silence.typical(c.new, c.previousRelease).middle().days[0].value; t.Assessment != Worse && usual > maxSilentChats {
-		c.Doubts = append(c.Doubts, fmt.Sprintf("No chat has started since %s, although these hours usually have %.0f chats.",
-			time.Unix(0, lastChat).UTC().Format(time.RFC3339), usual))
+		c.doubt(k.Name, "No chat has started since %s, although these hours usually have %.0f chats.",
+			lastChat.UTC().Format(time.RFC3339), usual)
 	}
 }

@@ -13,10 +13,9 @@ import (
 
 // customers divides the chats of a botModel into segments whose sizes follow Zipf's law.
 type customers struct {
-	memberships []chats.Membership
-	cumulative  []float64 // of the sizes
-	offsets     []float64 // of the containment rate
-	campaign    float64   // additional share of the chats for the difficult customer
+	cumulative []float64 // of the sizes
+	offsets    []float64 // of the containment rate
+	campaign   float64   // additional share of the chats for the difficult customer
 }
 
 // difficultCustomer is the index of a customer whose containment rate is 25 points lower than usual.
@@ -26,7 +25,6 @@ func newCustomers(rng *rand.Rand, n int) *customers {
 	c, sum := &customers{}, 0.0
 	for i := range n {
 		sum += 1 / float64(i+1)
-		c.memberships = append(c.memberships, chats.Membership{Counted: uint32(i + 1)})
 		c.cumulative, c.offsets = append(c.cumulative, sum), append(c.offsets, 0.04*rng.NormFloat64())
 	}
 	c.offsets[difficultCustomer] = -0.25
@@ -34,12 +32,12 @@ func newCustomers(rng *rand.Rand, n int) *customers {
 }
 
 // assign gives the chat a segment, and returns how much that segment changes the containment rate.
-func (c *customers) assign(rng *rand.Rand, ch *chat) float64 {
+func (c *customers) assign(rng *rand.Rand, ch *chats.Record) float64 {
 	i, _ := slices.BinarySearch(c.cumulative, rng.Float64()*c.cumulative[len(c.cumulative)-1])
 	if rng.Float64() < c.campaign {
 		i = difficultCustomer
 	}
-	ch.membership = &c.memberships[i]
+	ch.Segment = uint32(i + 1)
 	return c.offsets[i]
 }
 
@@ -47,14 +45,14 @@ func (c *customers) assign(rng *rand.Rand, ch *chat) float64 {
 func customerDays(n int, campaign, change float64) func(*botModel) {
 	return func(m *botModel) {
 		m.customers = newCustomers(m.Rand, n)
-		for i := range n + 1 {
+		for i := range n {
 			m.Values = append(m.Values, chats.DimensionValue{Dimension: chats.Segment, Name: strconv.Itoa(i)})
 		}
 		for d := 7; d > 0; d-- {
-			m.addDay(d, noSide, 3000, 0)
+			m.addDay(d, chats.NoSide, 3000, 0)
 		}
 		m.customers.campaign = campaign
-		m.addDay(0, noSide, 3000, change)
+		m.addDay(0, chats.NoSide, 3000, change)
 	}
 }
 

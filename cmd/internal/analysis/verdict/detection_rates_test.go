@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -36,64 +36,79 @@ type botModel struct {
 }
 
 func newBotModel(seed int) *botModel {
-	m := &botModel{
-		Rand:      rand.New(rand.NewPCG(uint64(seed), 7)),
-		Collector: &Collector{Reader: &chats.Reader{}, ended: map[uint32]*chat{}},
-	}
+	m := &botModel{Rand: rand.New(rand.NewPCG(uint64(seed), 7))}
+	m.Collector, _ = NewCollector(collectors.Defaults(), "", "")
 	base := 0.65 + 0.2*m.Float64()
 	m.containment, m.users = [4]float64{base - 0.2, base + 0.04, base + 0.08, base + 0.08}, 1000+m.IntN(10000)
 	return m
 }
 
 // addDay adds n chats whose containment differs by shift from the usual value.
-func (m *botModel) addDay(daysEarlier int, s side, n int, shift float64) {
-	list, parts := make([]chat, n), make([]part, n)
-	for i := range list {
+func (m *botModel) addDay(daysEarlier int, s chats.Side, n int, shift float64) {
+	counter := func(name string) chats.CounterID { return m.Counter(chats.TallyNamed(name), "USD").ID }
+	userMessages, botMessages, fallbacks, cost := counter("user_messages"), counter("bot_messages"), counter("fallbacks"), counter("cost")
+	answers, seconds, votes, points := counter("answers"), counter("answer_seconds"), counter("csat_votes"), counter("csat")
+	priced := m.Counter(chats.ChatsWithCost.PerChat.Numerator, "").ID
+	for i := range n {
 		topic, user := m.IntN(4), 1+m.IntN(m.users)
 		if m.Float64() < m.campaign {
 			topic = 0
 		}
 		at := releaseTime.AddDate(0, 0, -daysEarlier).Add(testPeriod / time.Duration(n) * time.Duration(i)).UnixNano()
-		ch, p := &list[i], &parts[i]
-		*ch = chat{
-			bot: "shop", topic: strconv.Itoa(topic), user: uint64(user), start: at, last: at, parts: parts[i : i+1], started: true,
-			outcome: session.Contained,
-		}
-		p.side, p.counts[userMessages], p.counts[botMessages] = s, 2, 2
-		p.replies, p.costs = []float32{float32(2 * math.Exp(0.6*m.NormFloat64()))}, []cost{{"USD", 0.01 * math.Exp(m.NormFloat64())}}
+		ch := m.addChat(at, uint64(user), session.Contained)
+		ch.Values = append(ch.Values, m.Intern(chats.DimensionValue{Dimension: chats.Topic, Name: strconv.Itoa(topic)}))
+		ch.Cases = []chats.Case{{Numerator: int64(2e9 * math.Exp(0.6*m.NormFloat64()))}}
+		p := &ch.Parts[0]
+		p.Side = s
+		p.Add(userMessages, 2)
+		p.Add(botMessages, 2)
+		p.Add(answers, 1)
+		p.Add(seconds, ch.Cases[0].Numerator)
+		p.Add(priced, 1)
+		p.Add(cost, int64(1e7*math.Exp(m.NormFloat64())))
 		usual := m.containment[topic]
 		if m.customers != nil {
 			usual += m.customers.assign(m.Rand, ch)
 		}
 		if m.Float64() > usual+shift+0.05*math.Sin(float64(user)) { // some users are consistently harder to help
-			if ch.outcome, ch.handover = session.Escalated, m.IntN(2) == 0; !ch.handover {
-				ch.outcome, p.counts[fallbacks] = session.Abandoned, 1
+			if ch.End.Outcome, ch.End.Requested = session.Escalated, m.IntN(2) == 0; !ch.End.Requested {
+				ch.End.Outcome = session.Abandoned
+				p.Add(fallbacks, 1)
 			}
 		}
 		if m.Float64() < 0.15 {
-			ch.score = event.Score(min(5, max(1, math.Round(4.2+m.NormFloat64()))))
+			p.Add(votes, 1)
+			p.Add(points, int64(min(5, max(1, math.Round(4.2+m.NormFloat64())))))
 		}
-		m.all = append(m.all, ch)
 	}
-	m.ended[uint32(len(m.ended))] = &list[0]
+}
+
+func (m *botModel) addChat(at int64, user uint64, outcome session.Outcome) *chats.Record {
+	ch := &chats.Record{
+		User: user, Start: at, Last: at, Parts: make([]chats.Part, 1), End: session.Chat{Session: 1, Started: true, Outcome: outcome, Messages: 2},
+		Values: []uint32{m.Intern(chats.DimensionValue{Dimension: chats.Bot, Name: "shop"})},
+	}
+	m.records = append(m.records, ch)
+	return ch
 }
 
 // addDays adds a baseline and the new day. Containment varies between days with the standard deviation daily.
 func (m *botModel) addDays(days, n int, daily, change float64) {
 	for d := days; d > 0; d-- {
-		m.addDay(d, noSide, n, daily*m.NormFloat64())
+		m.addDay(d, chats.NoSide, n, daily*m.NormFloat64())
 	}
-	m.addDay(0, noSide, n, daily*m.NormFloat64()+change)
+	m.addDay(0, chats.NoSide, n, daily*m.NormFloat64()+change)
 }
 
 func (m *botModel) addCanary(n int, change float64) {
-	m.old, m.new = "/v1", "/v2"
-	m.addDay(0, oldSide, n, 0)
-	m.addDay(0, newSide, n, change)
+	m.Old, m.New = "/v1", "/v2"
+	m.addDay(0, chats.OldSide, n, 0)
+	m.addDay(0, chats.NewSide, n, change)
 }
 
 func (m *botModel) judge(t *testing.T) *Result {
 	t.Helper()
+	m.Finish()
 	r, err := m.Judge(releaseTime, releaseTime.Add(testPeriod), defaultTolerances)
 	require.NoError(t, err)
 	return r
@@ -122,9 +137,9 @@ func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 		"days vary by 2 points": func(m *botModel) { m.addDays(1+m.IntN(7), size(m), 0.02, 0) },
 		"campaign": func(m *botModel) {
 			n := size(m)
-			m.addDay(1, noSide, n, 0.01*m.NormFloat64())
+			m.addDay(1, chats.NoSide, n, 0.01*m.NormFloat64())
 			m.campaign = 0.35
-			m.addDay(0, noSide, n, 0.01*m.NormFloat64())
+			m.addDay(0, chats.NoSide, n, 0.01*m.NormFloat64())
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -166,7 +181,7 @@ func TestBaselineFollowsWhatIsUsualForTheBot(t *testing.T) {
 			t.Parallel()
 			m := newBotModel(1)
 			for d, shift := range c.shifts {
-				m.addDay(d, noSide, 3000, shift)
+				m.addDay(d, chats.NoSide, 3000, shift)
 			}
 			if c.releaseDays > 0 {
 				m.Releases = append(m.Releases, chats.Release{Bot: "shop", At: releaseTime.AddDate(0, 0, -c.releaseDays)})
@@ -183,10 +198,10 @@ func TestChangedTopicMixDoesNotApproveAClearDrop(t *testing.T) {
 	for campaign, want := range map[float64]string{0.1: MayStay, 0.45: TooFewChats, 1: Worse} {
 		m := newBotModel(2)
 		for d := 7; d > 0; d-- {
-			m.addDay(d, noSide, 3000, 0)
+			m.addDay(d, chats.NoSide, 3000, 0)
 		}
 		m.campaign = campaign
-		m.addDay(0, noSide, 3000, 0)
+		m.addDay(0, chats.NoSide, 3000, 0)
 		r := m.judge(t)
 		require.Equal(t, want, r.Verdict, "campaign %v: %s", campaign, findings(r))
 		require.Equal(t, campaign > 0.1, len(r.Shifts) > 0)
@@ -200,10 +215,8 @@ func TestSilentBotIsWorseButAutomatedUserIsIgnored(t *testing.T) {
 	for want, user := range map[string]uint64{Worse: 0, MayStay: 1 << 40} {
 		m := newBotModel(7)
 		m.addDays(7, 3000, 0, 0)
-		for at := releaseTime.UnixNano(); len(m.all) < 8*3000+300; at++ {
-			m.all = append(m.all, &chat{
-				bot: "shop", user: user, start: at, last: at, parts: make([]part, 1), started: true, outcome: session.Abandoned,
-			})
+		for i := range int64(300) {
+			m.addChat(releaseTime.UnixNano()+i, user, session.Abandoned)
 		}
 		r := m.judge(t)
 		require.Equal(t, want, r.Verdict, "%+v", r.KPIs[0])
@@ -227,9 +240,29 @@ func TestTQuantileMatchesTables(t *testing.T) {
 func TestThreeLargestShiftsAreReported(t *testing.T) {
 	p := &periods{new: &period{}, baseline: []*period{{}}}
 	for i := range 200 {
-		now := &chat{channel: "sms", language: []string{"en", "de"}[i%2], topic: []string{"returns", "returns", "returns", "refund"}[i%4]}
-		p.new.samples = append(p.new.samples, sample{chat: now, owns: true})
-		p.baseline[0].samples = append(p.baseline[0].samples, sample{chat: &chat{channel: "web", language: "en", topic: "returns"}, owns: true})
+		now := &attributes{channel: "sms", language: []string{"en", "de"}[i%2], topic: []string{"returns", "returns", "returns", "refund"}[i%4]}
+		old := &attributes{channel: "web", language: "en", topic: "returns"}
+		p.new.samples = append(p.new.samples, sample{Record: &chats.Record{}, attributes: now, owns: true})
+		p.baseline[0].samples = append(p.baseline[0].samples, sample{Record: &chats.Record{}, attributes: old, owns: true})
 	}
-	require.Equal(t, []Shift{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, findShifts(p, nil))
+	require.Equal(t, []Shift{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, findShifts(p, make([]chats.DimensionValue, 1)))
+}
+
+func TestShortBaselineDoesNotApproveAClearDrop(t *testing.T) {
+	for days := 1; days < minBaselineDays; days++ {
+		counts := verdicts(t, runs(50), func(m *botModel) { m.addDays(days, 3000, 0, -0.05) })
+		require.LessOrEqual(t, 100*counts[MayStay], 5*runs(50), "%d earlier days", days)
+	}
+}
+
+func TestCanaryThatGetsOtherTrafficIsInDoubt(t *testing.T) {
+	s, easy, hard := newStream(), healthy(), healthy()
+	hard.channel, hard.handover = "voice", 0.5
+	s.add(0, easy)
+	s.add(0, hard)
+	hard.source = "/v2"
+	s.add(0, hard)
+	r := s.judge(t, "/v1", "/v2", defaultTolerances)
+	require.Equal(t, TooFewChats, r.Verdict, findings(r))
+	require.Contains(t, findings(r), "different channels")
 }

@@ -35,7 +35,8 @@ func TestChangedEvaluatorsAreNamedWithoutFailingTheRelease(t *testing.T) {
 					}
 				}
 				require.Equal(t, c.changed, changed)
-				require.Equal(t, MayStay, r.Verdict, findings(r))
+				require.Len(t, r.Doubts, len(c.changed), "each great change must be a doubt")
+				require.Equal(t, map[bool]string{true: MayStay, false: TooFewChats}[c.changed == nil], r.Verdict, findings(r))
 				_, err := json.Marshal(r)
 				require.NoError(t, err, "all figures must be finite")
 			})

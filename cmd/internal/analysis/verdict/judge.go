@@ -5,6 +5,8 @@ import (
 	"maps"
 	"slices"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 )
 
 const (
@@ -23,18 +25,20 @@ func (c *Collector) Judge(since, end time.Time, t Tolerances) (*Result, error) {
 		return nil, err
 	}
 	// Most rejected events do not name their segment, so they are related to the chats of all segments.
-	rejections, doubts := c.compareRejections(p)
+	risen, doubts := c.compareRejections(p)
 	if c.Segment != "" {
 		p.keep(func(s *sample) bool { return c.Selects(s.segment()) })
 	}
 	r := &Result{
-		Since: p.new.from.UTC(), Shifts: findShifts(p, c.Values), Bots: []BotResult{}, BaselineDays: baselineDays(p), Rejections: rejections,
+		Since: p.new.From.UTC(), Shifts: findShifts(p, c.Values), Bots: []BotResult{}, BaselineDays: baselineDays(p),
+		Rejections: describeRises(risen),
 	}
 	for i := range p.new.samples {
-		if s := &p.new.samples[i]; s.started && len(s.parts) > 1 {
+		if s := &p.new.samples[i]; s.End.Started && len(s.Parts) > 1 {
 			r.SharedChats++
 		}
 	}
+	r.Unfinished = c.countUnfinished(p.new)
 	c.judgeBots(r, p, t)
 	r.Doubts = append(r.Doubts, doubts...)
 	switch {
@@ -48,16 +52,26 @@ func (c *Collector) Judge(since, end time.Time, t Tolerances) (*Result, error) {
 	return r, nil
 }
 
-// baselineDays returns the lags of the periods that have chats, or the first lag if none has.
+func (c *Collector) countUnfinished(p *period) (n int) {
+	for _, record := range c.startedBetween(p.From, p.To) {
+		isNew := c.New == "" || record.Parts[record.Owner].Side == chats.NewSide
+		if isNew && record.End.Started && c.Selects(record.Segment) && record.AsOf(p.To.UnixNano()) == nil {
+			n++
+		}
+	}
+	return n
+}
+
+// baselineDays returns how many days earlier the periods with chats lie, or the first period if none has chats.
 func baselineDays(p *periods) []int {
 	days := []int{}
 	for _, b := range p.baseline {
 		if !p.canary && !b.blank {
-			days = append(days, int(b.lag/day))
+			days = append(days, b.days)
 		}
 	}
 	if !p.canary && len(days) == 0 {
-		days = append(days, int(p.baseline[0].lag/day))
+		days = append(days, p.baseline[0].days)
 	}
 	return days
 }
@@ -118,10 +132,10 @@ func (c *Collector) comparePooled(p *periods, bots map[string]*periods, t Tolera
 
 // comparer returns a comparer for the chats of the given bots.
 func (c *Collector) comparer(p *periods, bots ...string) *comparer {
-	result := &comparer{periods: p}
+	result := &comparer{Collector: c, periods: p}
 	for _, r := range c.Releases {
 		// A release shortly before the new period is the release under test, or a part of its rollout.
-		if slices.Contains(bots, r.Bot) && r.At.After(result.previousRelease) && !r.At.After(p.baseline[0].from) {
+		if slices.Contains(bots, r.Bot) && r.At.After(result.previousRelease) && !r.At.After(p.baseline[0].From) {
 			result.previousRelease = r.At
 		}
 	}

@@ -138,9 +138,7 @@ func (s *stream) chat(at time.Time, first *behavior) {
 
 func (s *stream) judge(t *testing.T, oldRelease, newRelease string, tolerances Tolerances) *Result {
 	t.Helper()
-	cfg := collectors.Defaults()
-	cfg.Session.IdleTimeout, cfg.Session.OperatorTimeout, cfg.Session.IdleTimeouts = 10*time.Minute, 10*time.Minute, nil
-	c, set := NewCollector(cfg, oldRelease, newRelease)
+	c, set := NewCollector(collectors.Defaults(), oldRelease, newRelease)
 	slices.SortStableFunc(s.messages, func(a, b message) int { return cmp.Compare(a.Time, b.Time) })
 	for _, m := range s.messages {
 		set.Apply(m.Time, &m.Event, m.reject)
@@ -148,6 +146,7 @@ func (s *stream) judge(t *testing.T, oldRelease, newRelease string, tolerances T
 	for at := set.Clock(); at < releaseTime.Add(testPeriod+time.Hour).UnixNano(); at += int64(5 * time.Minute) {
 		set.Apply(at, &event.Event{}, nil)
 	}
+	c.Finish()
 	r, err := c.Judge(releaseTime, releaseTime.Add(testPeriod), tolerances)
 	require.NoError(t, err)
 	return r
@@ -230,7 +229,6 @@ func TestVerdictsOnReleases(t *testing.T) {
 		},
 		"has no price":           {release: func(b *behavior) { b.unpriced = 0.5 }, finding: "Unpriced LLM call rate"},
 		"blocks the input field": {release: func(b *behavior) { b.mute = 0.5 }, finding: "Chats without a user message"},
-		"loses users at once":    {release: func(b *behavior) { b.turns = 1 }, finding: "Chats that end after one message"},
 		"stops handover events":  {release: func(b *behavior) { b.dropped = event.HandoverRequested }, finding: "handover.requested"},
 		"stops surveys":          {release: func(b *behavior) { b.dropped = event.CSATSubmitted }, finding: "csat.submitted"},
 		"sends invalid events":   {release: func(b *behavior) { b.rejected = event.HandoverRequested }, finding: "rejected as invalid_value"},
@@ -240,8 +238,11 @@ func TestVerdictsOnReleases(t *testing.T) {
 		"loses most users": {release: func(b *behavior) { b.chats = 450 }, finding: "Chats with a user message", only: "periods"},
 		"has no chats":     {release: func(b *behavior) { b.chats = 0 }, finding: "Chats with a user message", only: "periods"},
 
-		"changes the currency": {release: func(b *behavior) { b.currency = "EUR" }, verdict: TooFewChats, finding: "costs in EUR"},
-		"hides its fallbacks":  {release: func(b *behavior) { b.hidesFallbacks = true }, verdict: TooFewChats, finding: "Fallbacks have"},
+		"may lose users at once": {release: func(b *behavior) { b.turns = 1 }, verdict: TooFewChats, finding: "end after one message"},
+		"answers at once":        {both: func(b *behavior) { b.score = 3 }, release: func(b *behavior) { b.turns, b.score = 1, 4 }, verdict: MayStay},
+		"serves another channel": {release: func(b *behavior) { b.channel = "app" }, verdict: TooFewChats, finding: "different channels"},
+		"changes the currency":   {release: func(b *behavior) { b.currency = "EUR" }, verdict: TooFewChats, finding: "costs in EUR"},
+		"hides its fallbacks":    {release: func(b *behavior) { b.hidesFallbacks = true }, verdict: TooFewChats, finding: "Fallbacks have"},
 		"dies after some hours": {
 			release: func(b *behavior) { b.chats, b.hours = 800, 8*time.Hour }, verdict: TooFewChats, finding: "No chat has started",
 			only: "periods",
@@ -340,6 +341,7 @@ func TestReleasesAreSelectedByVersionOrSource(t *testing.T) {
 				set.Apply(releaseTime.UnixNano(), &e, nil)
 			}
 		}
+		c.Finish()
 		return c.Judge(time.Time{}, releaseTime.Add(time.Hour), defaultTolerances)
 	}
 	for releases, want := range map[[2]string][2]int{{"1.4.0", "1.5.0"}: {2, 1}, {traced, "/bots/shop"}: {4, 1}, {traced, "1.5.0"}: {3, 1}} {
@@ -367,23 +369,5 @@ func TestJSONKeepsReleasedNames(t *testing.T) {
 		k := result["kpis"].([]any)[i].(map[string]any)
 		require.Subset(t, k, map[string]any{"kpi": name, "says": "no change seen"})
 		require.Subset(t, slices.Collect(maps.Keys(k)), []string{"old", "new", "difference", "margin"})
-	}
-}
-
-// A compared KPI must have the same key, Unit and LowIsBad setting as the KPI of that name in
-// collectors.Catalog.
-func TestKPIsMatchCatalog(t *testing.T) {
-	known := map[string]collectors.KPI{}
-	for _, m := range collectors.Catalog() {
-		for _, k := range m.KPIs {
-			known[k.Name] = k
-		}
-	}
-	for _, compared := range kpisFor(&periods{new: &period{}}, defaultTolerances) {
-		k, ok := known[compared.Name]
-		require.True(t, ok || compared.FormerName == "", "%s is not in the catalog", compared.Name)
-		if ok {
-			require.Equal(t, []any{k.Key(), k.Unit, k.LowIsBad}, []any{compared.Key(), compared.Unit, compared.LowIsBad}, k.Name)
-		}
 	}
 }

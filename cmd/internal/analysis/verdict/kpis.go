@@ -2,12 +2,11 @@ package verdict
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 const (
@@ -18,19 +17,50 @@ const (
 	stoppedShare     = 0.9    // a kind of event has stopped if it lost this share of its frequency
 )
 
+// The KPIs of the catalog that are compared, apart from those with items.
+var (
+	containment      = chats.KPINamed("Containment rate")
+	handoverRate     = chats.KPINamed("Chat handover rate")
+	csatScore        = chats.KPINamed("CSAT score")
+	positiveFeedback = chats.KPINamed("Positive feedback rate")
+	fallbackRate     = chats.KPINamed("Fallback rate")
+	llmErrors        = chats.KPINamed("LLM error rate")
+	toolErrors       = chats.KPINamed("Tool error rate")
+	responseTime     = chats.KPINamed("Average bot response time")
+	missedHandovers  = chats.KPINamed("Missed handover rate")
+	blockedChecks    = chats.KPINamed("Guardrail block rate")
+	successfulRuns   = chats.KPINamed("Run success rate")
+)
+
+// talliesToKeep returns the tallies of all measures that are compared.
+func talliesToKeep() (list []*collectors.Tally) {
+	measures := []*chats.Measure{
+		&csatScore, &positiveFeedback, &fallbackRate, &llmErrors, &toolErrors, &responseTime, &missedHandovers, &blockedChecks,
+		&successfulRuns, &chats.RepeatedRate, &chats.UnpricedRate, &chats.TokensPerChat, &chats.CostPerChat, &chats.ChatsWithCost,
+		&chats.ChatsWithKind, &chats.ScoreByEvaluator, &chats.ChatsWithCustom, &chats.LabelShare,
+	}
+	for _, m := range measures {
+		for _, t := range []*collectors.Tally{m.PerChat.Numerator, m.PerChat.Denominator} {
+			if t.OfEvent != nil && !slices.Contains(list, t) {
+				list = append(list, t)
+			}
+		}
+	}
+	return list
+}
+
 // kpi defines how a KPI is compared. Its value is the sum of the numerators of all samples divided
 // by the sum of their denominators.
 type kpi struct {
 	collectors.KPI
-	question string // see Change.Question
-	scale    scale
-	of       func(*sample) (numerator, denominator float64)
+	scale scale
+	of    func(*sample) (numerator, denominator float64)
 	// tolerance returns the change for the worse that is acceptable, given the old value.
 	tolerance func(old float64) float64
 	// optional is set if a bot may be unable to report the numerator, so that 0 on both sides means
 	// that the KPI is not measured.
 	optional bool
-	// guard is set for checks that are shown only when they fail.
+	// guard is set for checks that are shown only if they are significantly worse.
 	guard bool
 	// doubt, if set, makes a failed check a doubt with this text rather than proof of harm.
 	doubt string
@@ -49,196 +79,153 @@ func relative(share, floor float64) func(float64) float64 {
 	return func(old float64) float64 { return max(share*old, floor) }
 }
 
-func ratio(numerator, denominator counter) func(*sample) (float64, float64) {
+// quotient returns a function that reads the numerator and the denominator of a measure from a sample.
+func (c *Collector) quotient(m chats.Measure) func(*sample) (float64, float64) {
+	numerator, denominator := c.Counter(m.PerChat.Numerator, m.Item), c.Counter(m.PerChat.Denominator, m.Item)
+	eventsPerChat := numerator.OfEvent != nil && denominator.OfEvent == nil
 	return func(s *sample) (float64, float64) {
-		return float64(s.counts[numerator]), float64(s.counts[denominator])
+		amount := s.amount(numerator)
+		if m.Once {
+			amount = min(amount, 1)
+		}
+		if eventsPerChat { // each release has its share of the events, so it also gets its share of the chat
+			return amount, s.share
+		}
+		return amount, s.amount(denominator)
 	}
 }
 
-// shareOfChats returns the share of the chats that match part among the chats that match whole.
-func shareOfChats(part, whole func(*sample) bool) func(*sample) (float64, float64) {
-	return func(s *sample) (float64, float64) {
-		counted := s.owns && whole(s)
-		return oneIf(counted && part(s)), oneIf(counted)
+// rate returns a KPI that has an upper and a lower bound.
+func (c *Collector) rate(m chats.Measure, tolerance float64) kpi {
+	bounds := proportion{0, 1}
+	if m.Bounds != nil {
+		bounds = proportion{m.Bounds[0], m.Bounds[1]}
 	}
+	return kpi{KPI: m.KPI, scale: bounds, of: c.quotient(m), tolerance: absolute(tolerance)}
 }
 
-func anyChat(*sample) bool   { return true }
-func engaged(s *sample) bool { return s.outcome != session.Unengaged }
-func contained(s *sample) bool {
-	return s.outcome != session.Escalated && s.outcome != session.Abandoned
+func (c *Collector) mean(m chats.Measure, tolerance, floor float64) kpi {
+	return kpi{KPI: m.KPI, scale: logarithmic{floor / 10}, of: c.quotient(m), tolerance: relative(tolerance, floor)}
 }
 
-func endedAfterOneMessage(s *sample) bool {
-	var messages float32
-	for i := range s.parts {
-		messages += s.parts[i].counts[userMessages]
-	}
-	return messages == 1 && (s.outcome == session.Contained || s.outcome == session.Abandoned)
-}
-
-// formerNames holds the JSON keys of the KPIs that were renamed; see [collectors.KPI.Key].
-var formerNames = map[string]string{
-	"Average bot response time": "Average time to the assistant's answer",
-	"Chat handover rate":        "Handover rate of chats",
-	"Guardrail block rate":      "Blocked",
-	"LLM error rate":            "Failed model calls",
-	"Missed handover rate":      "Unanswered",
-	"Positive feedback rate":    "Positive share",
-	"Run success rate":          "Goals reached",
-	"Tool error rate":           "Failed tool calls",
-}
-
-// rate returns a KPI that is a share. KPIs of optional modules are named here instead of being taken
-// from package collectors, so that this package still compiles if such a module is deleted.
-func rate(name, question string, tolerance float64, of func(*sample) (float64, float64)) kpi {
-	return kpi{
-		KPI: collectors.KPI{Name: name, FormerName: formerNames[name], Unit: collectors.UnitRatio}, question: question,
-		scale: proportion{0, 1}, of: of, tolerance: absolute(tolerance),
-	}
-}
-
-func mean(name string, unit collectors.Unit, question string, tolerance, floor float64, of func(*sample) (float64, float64)) kpi {
-	return kpi{
-		KPI: collectors.KPI{Name: name, FormerName: formerNames[name], Unit: unit}, question: question,
-		scale: logarithmic{floor / 10}, of: of, tolerance: relative(tolerance, floor),
-	}
-}
-
-func (k kpi) with(change func(*kpi)) kpi {
-	change(&k)
+func (k kpi) asOptional() kpi {
+	k.optional = true
 	return k
 }
 
-func lowIsBad(k *kpi) { k.LowIsBad = true }
-func optional(k *kpi) { k.optional = true }
-func guard(k *kpi)    { k.guard = true }
-
-// The questions of the why command that fit KPIs without a question of their own.
-const (
-	whyAbandoned = "Abandonment rate"
-	whySlow      = "Average bot response time"
-)
-
-var containment = kpi{
-	KPI: collectors.Containment, question: collectors.Containment.Name, scale: proportion{0, 1}, of: shareOfChats(contained, engaged),
-	tolerance: absolute(0),
+func (k kpi) asGuard() kpi {
+	k.guard = true
+	return k
 }
 
-// kpisFor returns the KPIs to compare for a group of chats, starting with containment.
-func kpisFor(p *periods, t Tolerances) []kpi {
-	slow := slowThreshold(p, t)
-	list := []kpi{
-		containment,
-		rate("Chat handover rate", "Chat handover rate", 0, shareOfChats(func(s *sample) bool { return s.handover }, anyChat)).
-			with(optional),
-		{
-			KPI: collectors.AverageScore, question: collectors.AverageScore.Name, scale: proportion{1, 5}, tolerance: absolute(0),
-			of: func(s *sample) (float64, float64) {
-				return oneIf(s.owns) * float64(s.score), oneIf(s.owns && s.score > 0)
-			},
-		},
-		rate("Positive feedback rate", "Positive feedback rate", 0.01, func(s *sample) (float64, float64) {
-			return float64(s.counts[positiveRatings]), float64(s.counts[positiveRatings] + s.counts[negativeRatings])
-		}).with(lowIsBad),
-		rate("Fallback rate", "Fallback rate", 0.01, ratio(fallbacks, botMessages)).with(optional),
-		rate("LLM error rate", "LLM error rate", 0.01, ratio(failedLLMCalls, llmCalls)),
-		rate("Tool error rate", "Tool error rate", 0.01, ratio(failedToolCalls, toolCalls)),
-		mean("Average bot response time", collectors.UnitSeconds, whySlow, t.Latency, minLatencyChange,
-			func(s *sample) (sum, n float64) {
-				for _, seconds := range s.replies {
-					sum += float64(seconds)
-				}
-				return sum, float64(len(s.replies))
-			}),
-		rate("Slow reply rate", whySlow, 0, func(s *sample) (n, all float64) {
-			for _, seconds := range s.replies {
-				n += oneIf(float64(seconds) > slow)
-			}
-			return n, float64(len(s.replies))
-		}).with(func(k *kpi) {
-			// If all replies get slower by just the tolerance, 1-slowQuantile of them are slow.
-			k.tolerance = func(old float64) float64 { return max(0.01, 1.25*(1-slowQuantile)-old) }
-		}),
+// mainKPIs returns the KPIs that are compared for each segment too, starting with containment.
+func (c *Collector) mainKPIs(t Tolerances) []kpi {
+	return []kpi{
+		c.rate(containment, 0),
+		c.rate(handoverRate, 0).asOptional(),
+		c.rate(csatScore, 0),
+		c.rate(positiveFeedback, 0.01),
+		c.rate(fallbackRate, 0.01).asOptional(),
+		c.rate(llmErrors, 0.01),
+		c.rate(toolErrors, 0.01),
+		c.mean(responseTime, t.Latency, minLatencyChange),
 	}
-	list = append(list, costKPIs(p, t)...)
-	list = append(list,
-		rate("Chats without a user message", "", 0.03, shareOfChats(func(s *sample) bool { return !engaged(s) }, anyChat)).with(optional),
-		// A release that answers more questions at once also raises this share, hence the wide tolerance.
-		rate("Chats that end after one message", whyAbandoned, 0.1, shareOfChats(endedAfterOneMessage, engaged)),
-		rate("User messages sent without a reply", whyAbandoned, 0.1, ratio(repeatedMessages, userMessages)).with(guard),
-		mean("Bot messages per chat", collectors.UnitMean, "", 1.5, 1, func(s *sample) (float64, float64) {
-			return float64(s.counts[botMessages]), s.share
-		}).with(guard),
-		// The staffing of the service desk also moves this rate, hence the wide tolerance.
-		rate("Missed handover rate", "Missed handover rate", 0.25,
-			shareOfChats(func(s *sample) bool { return s.missed }, func(s *sample) bool { return s.handover })).with(guard),
-		rate("Unpriced LLM call rate", "", 0.05, ratio(unpricedCalls, llmCalls)).with(guard),
-		rate("Guardrail block rate", "", 0.05, ratio(blockedChecks, guardrailChecks)).with(guard),
-		rate("Run success rate", "", 0.05, ratio(successfulRuns, agentRuns)).with(lowIsBad).with(guard),
-	)
-	return append(list, stopGuards(p)...)
 }
 
-// slowThreshold returns the response time in seconds above which a reply counts as slow. It uses
-// the median period of the baseline, so that an incident does not raise the threshold.
-func slowThreshold(p *periods, t Tolerances) float64 {
-	var quantiles []float64
-	for _, b := range p.baseline {
-		var replies []float32
-		for i := range b.samples {
-			replies = append(replies, b.samples[i].replies...)
+// kpis returns the KPIs to compare for the group, starting with containment.
+func (c *comparer) kpis(t Tolerances) []kpi {
+	return slices.Concat(c.mainKPIs(t), []kpi{c.slowReplies(t)}, c.costKPIs(t), []kpi{
+		c.rate(chats.UnengagedRate, 0.03).asOptional(),
+		c.rate(chats.SingleMessageRate, 0.1), // see judgeSingleMessages
+		c.rate(chats.RepeatedRate, 0.1).asGuard(),
+		c.mean(chats.BotMessagesPerChat, 1.5, 1).asGuard(),
+		c.rate(missedHandovers, 0.25).asGuard(), // the staffing of the service desk also moves this rate
+		c.rate(chats.UnpricedRate, 0.05).asGuard(),
+		c.rate(blockedChecks, 0.05).asGuard(),
+		c.rate(successfulRuns, 0.05).asGuard(),
+	}, c.stopGuards())
+}
+
+// replies calls do with each response time of a sample, in seconds.
+func (s *sample) replies(do func(seconds float64)) {
+	for i := range s.Cases {
+		if reply := &s.Cases[i]; &s.Parts[reply.Part] == s.Part {
+			do(chats.InUnit(responseTime.PerChat.Numerator, reply.Numerator))
 		}
-		if slices.Sort(replies); len(replies) > 0 {
-			quantiles = append(quantiles, float64(replies[int(slowQuantile*float64(len(replies)))]))
+	}
+}
+
+// slowReplies returns the share of the replies that are slow. The threshold comes from the median period of the baseline, so that
+// an incident does not raise it.
+func (c *comparer) slowReplies(t Tolerances) kpi {
+	var quantiles []float64
+	for _, b := range c.baseline {
+		var replies []float64
+		for i := range b.samples {
+			b.samples[i].replies(func(seconds float64) { replies = append(replies, seconds) })
+		}
+		slices.Sort(replies)
+		if len(replies) > 0 {
+			quantiles = append(quantiles, replies[int(slowQuantile*float64(len(replies)))])
 		}
 	}
 	usual := median(quantiles)
-	return usual + max(t.Latency*usual, minLatencyChange)
+	threshold := usual + max(t.Latency*usual, minLatencyChange)
+	return kpi{
+		KPI: collectors.KPI{Name: "Slow reply rate", Unit: collectors.UnitRatio}, scale: proportion{0, 1},
+		// If all replies get slower by just the tolerance, 1-slowQuantile of them are slow.
+		tolerance: func(old float64) float64 { return max(0.01, 1.25*(1-slowQuantile)-old) },
+		of: func(s *sample) (slow, all float64) {
+			s.replies(func(seconds float64) {
+				slow += oneIf(seconds > threshold)
+				all++
+			})
+			return slow, all
+		},
+	}
 }
 
-// costKPIs returns the cost per chat in each currency. Without any costs in the baseline, tokens
-// stand in for them.
-func costKPIs(p *periods, t Tolerances) []kpi {
-	inBaseline := map[string]bool{}
-	priced := false
-	for _, period := range p.all() {
-		for i := range period.samples {
-			for _, c := range period.samples[i].costs {
-				inBaseline[c.currency] = period != p.new // the new period comes first
-				priced = priced || period != p.new
-			}
+// costKPIs returns the cost per chat in each currency. Without any costs in the baseline, tokens stand in for them.
+func (c *comparer) costKPIs(t Tolerances) (list []kpi) {
+	if !c.occurs(chats.ChatsWithCost, c.baseline...) {
+		unknown := c.mean(chats.CostPerChat, t.Cost, minCostChange)
+		unknown.of = func(*sample) (float64, float64) { return 0, 0 }
+		if !c.occurs(chats.TokensPerChat, c.baseline...) {
+			return []kpi{unknown}
 		}
+		return []kpi{unknown, c.mean(chats.TokensPerChat, t.Cost, minTokenChange)}
 	}
-	if !priced {
-		list := []kpi{mean("Cost per chat", collectors.UnitMoney, "", t.Cost, minCostChange, func(*sample) (x, y float64) { return 0, 0 })}
-		if occurs(p.baseline, func(s *sample) bool { return s.counts[tokens] > 0 }) {
-			list = append(list, mean("Tokens per chat", collectors.UnitCount, "", t.Cost, minTokenChange, func(s *sample) (x, y float64) {
-				return float64(s.counts[tokens]), s.share
-			}))
+	currencies := c.itemsOf(chats.CostPerChat)
+	wasFree := !slices.ContainsFunc(currencies, func(m chats.Measure) bool { return c.occurs(m, c.baseline...) })
+	for _, m := range currencies {
+		k := c.mean(m, t.Cost, minCostChange)
+		switch {
+		case wasFree || c.occurs(m, c.baseline...):
+			list = append(list, k)
+		case c.occurs(m, c.new):
+			k.doubt = fmt.Sprintf("The release has costs in %s, which the baseline lacks, so costs cannot be compared.", m.Item)
+			list = append(list, k.asGuard())
 		}
-		return list
-	}
-	var list []kpi
-	for _, currency := range slices.Sorted(maps.Keys(inBaseline)) {
-		k := mean("Cost per chat in "+currency, collectors.UnitMoney, "", t.Cost, minCostChange, func(s *sample) (amount, chats float64) {
-			for _, c := range s.costs {
-				amount += oneIf(c.currency == currency) * c.amount
-			}
-			return amount, s.share
-		})
-		if !inBaseline[currency] {
-			k.guard, k.doubt = true, fmt.Sprintf("The release has costs in %s, which the baseline lacks, so costs cannot be compared.", currency)
-		}
-		list = append(list, k)
 	}
 	return list
 }
 
-func occurs(list []*period, match func(*sample) bool) bool {
+// itemsOf returns a measure for each item of m, in alphabetical order.
+func (c *Collector) itemsOf(m chats.Measure) (list []chats.Measure) {
+	items := c.ItemsOf(m)
+	slices.Sort(items)
+	for _, item := range items {
+		list = append(list, m.For(item))
+	}
+	return list
+}
+
+// occurs reports whether the numerator of a measure is above 0 in any of the periods.
+func (c *Collector) occurs(m chats.Measure, list ...*period) bool {
+	numerator := c.Counter(m.PerChat.Numerator, m.Item)
 	for _, p := range list {
 		for i := range p.samples {
-			if match(&p.samples[i]) {
+			if p.samples[i].amount(numerator) > 0 {
 				return true
 			}
 		}
@@ -248,25 +235,23 @@ func occurs(list []*period, match func(*sample) bool) bool {
 
 // stopGuards returns a check for each kind of data in the baseline, which fails if the data has all
 // but stopped. Otherwise, a release that no longer reports handovers would look like an improvement.
-func stopGuards(p *periods) (list []kpi) {
-	add := func(name, doubt string, has func(*sample) bool) {
-		if occurs(p.baseline, has) {
-			k := rate(name, "", 0, func(s *sample) (float64, float64) { return oneIf(has(s)), s.share })
-			k.LowIsBad, k.guard, k.doubt, k.tolerance = true, true, doubt, relative(stoppedShare, 0)
-			list = append(list, k)
+func (c *comparer) stopGuards() (list []kpi) {
+	add := func(m chats.Measure, ofWholeChat bool, doubt string) {
+		if !c.occurs(m, c.baseline...) {
+			return
 		}
+		k := c.rate(m, 0).asGuard()
+		k.doubt, k.tolerance = doubt, relative(stoppedShare, 0)
+		if events := c.Counter(m.PerChat.Numerator, m.Item); ofWholeChat {
+			k.of = func(s *sample) (float64, float64) { return min(events.In(s.Record), 1), s.share }
+		}
+		list = append(list, k)
 	}
-	for kind := event.ChatStarted; kind <= event.EvaluationGiven; kind++ {
-		add("Chats with "+kind.String()+" events", "", func(s *sample) bool {
-			kinds := s.kinds
-			if !servesTurn(kind) && kind != event.FeedbackGiven { // An event such as chat.started belongs to the whole chat.
-				kinds = s.parts[0].kinds | s.parts[len(s.parts)-1].kinds
-			}
-			return kinds&(1<<kind) != 0
-		})
+	for _, kind := range event.Kinds() {
+		belongsToTurn := chats.ServesTurn(kind) || kind == event.FeedbackGiven
+		add(chats.ChatsWithKind.For(kind.String()), !belongsToTurn, "")
 	}
-	add("Chats with a cost", "", func(s *sample) bool { return len(s.costs) > 0 })
-	add("Chats with a fallback", "Fallbacks have all but stopped. If the release no longer reports them, containment is overstated.",
-		func(s *sample) bool { return s.counts[fallbacks] > 0 })
+	add(chats.ChatsWithCost, false, "")
+	add(chats.ChatsWithFallback, false, "Fallbacks have all but stopped. If the release no longer reports them, containment is overstated.")
 	return list
 }

@@ -74,24 +74,26 @@ type stratumKey struct {
 }
 
 // eachStratumKey calls do for the groups of a sample, starting with the larger group.
-func eachStratumKey(s *sample, do func(stratumKey)) {
+func (p *periods) eachStratumKey(s *sample, do func(stratumKey)) {
 	key := stratumKey{s.bot, s.channel, s.language, s.topic, 0}
+	if p.canary { // a version can choose the topics of its chats, but not which chats are routed to it
+		key.topic = ""
+	}
 	do(key)
 	if key.segment = s.segment(); key.segment != 0 {
 		do(key)
 	}
 }
 
-// stratify sets the stratum of each sample. Two versions that run side by side see the same traffic,
-// so any difference in their mix of chats is their own doing and is not adjusted for.
-func stratify(p *periods) strata {
+// stratify sets the stratum of each sample. Unless adjust is set, each bot has only one stratum.
+func stratify(p *periods, containment kpi, adjust bool) strata {
 	type tally struct{ contained, engaged float64 }
 	tallies := map[stratumKey]tally{}
 	for _, b := range p.baseline {
-		for i := 0; i < len(b.samples) && !p.canary; i++ {
+		for i := 0; i < len(b.samples) && adjust; i++ {
 			s := &b.samples[i]
 			x, y := containment.of(s)
-			eachStratumKey(s, func(key stratumKey) {
+			p.eachStratumKey(s, func(key stratumKey) {
 				t := tallies[key]
 				tallies[key] = tally{t.contained + x*s.weight, t.engaged + y*s.weight}
 			})
@@ -106,7 +108,7 @@ func stratify(p *periods) strata {
 				bots[s.bot], result.parent = len(result.parent), append(result.parent, len(result.parent))
 			}
 			s.stratum = bots[s.bot]
-			eachStratumKey(s, func(key stratumKey) {
+			p.eachStratumKey(s, func(key stratumKey) {
 				if t := tallies[key]; t.engaged >= minStratumChats && t.contained >= minStratumContainment*t.engaged {
 					if _, ok := groups[key]; !ok {
 						groups[key], result.parent = len(result.parent), append(result.parent, s.stratum)
@@ -166,39 +168,21 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 // findShifts returns up to three dimension values, such as a topic, whose share of the chats
 // changed significantly and by at least 10 percentage points.
 func findShifts(p *periods, values []chats.DimensionValue) []Shift {
-	counts := map[string][2]float64{}
-	var totals [2]float64
-	for _, period := range p.all() {
-		side := int(oneIf(period == p.new))
-		byValue := map[chats.DimensionValue]float64{}
-		for i := range period.samples {
-			s := &period.samples[i]
-			if !s.owns {
-				continue
+	list := []Shift{}
+	for dimension, attribute := range map[chats.Dimension]func(*sample) string{
+		chats.Bot:      func(s *sample) string { return s.bot },
+		chats.Channel:  func(s *sample) string { return s.channel },
+		chats.Language: func(s *sample) string { return cmp.Or(s.language, "unknown") },
+		chats.Topic:    func(s *sample) string { return cmp.Or(s.topic, "unknown") },
+		chats.Segment:  func(s *sample) string { return values[s.segment()].Name },
+	} {
+		counts, totals := p.countBy(attribute)
+		for name, n := range counts {
+			shift := Shift{chats.DimensionValue{Dimension: dimension, Name: name}.String(), n[0] / totals[0], n[1] / totals[1]}
+			isLarge := min(totals[0], totals[1]) >= minUsers && math.Abs(shift.New-shift.Old) >= 0.1
+			if name != "" && isLarge && isShift(n, totals) {
+				list = append(list, shift)
 			}
-			totals[side]++
-			byValue[chats.DimensionValue{Dimension: chats.Bot, Name: s.bot}]++
-			byValue[chats.DimensionValue{Dimension: chats.Channel, Name: s.channel}]++
-			byValue[chats.DimensionValue{Dimension: chats.Language, Name: cmp.Or(s.language, "unknown")}]++
-			byValue[chats.DimensionValue{Dimension: chats.Topic, Name: cmp.Or(s.topic, "unknown")}]++
-			if n := s.segment(); n != 0 {
-				byValue[values[n]]++
-			}
-		}
-		for value, n := range byValue {
-			count := counts[value.String()]
-			count[side] += n
-			counts[value.String()] = count
-		}
-	}
-	list, old, now := []Shift{}, totals[0], totals[1]
-	if min(old, now) < minUsers {
-		return list
-	}
-	for name, n := range counts {
-		m, pooled := Shift{name, n[0] / old, n[1] / now}, (n[0]+n[1])/(old+now)
-		if math.Abs(m.New-m.Old) >= max(0.1, 4*math.Sqrt(pooled*(1-pooled)*(1/old+1/now))) {
-			list = append(list, m)
 		}
 	}
 	slices.SortFunc(list, func(a, b Shift) int {

@@ -1,39 +1,28 @@
 package verdict
 
 import (
-	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"sort"
 	"strings"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-const (
-	day          = 24 * time.Hour
-	maxPeriods   = 14 // periods in a baseline
-	maxLookback  = 28 * day
-	maxUserChats = 3 // a user with more chats, such as an automated client, counts as this many chats
-)
-
-// Lags returns how far the periods of the baseline lie before a period of the given length, in
-// ascending order. The lags are whole days, and the periods do not overlap.
-func Lags(length time.Duration) []time.Duration {
-	step := (max(0, length)/day + 1) * day
-	lags := []time.Duration{step}
-	for lag := 2 * step; lag <= maxLookback && len(lags) < maxPeriods; lag += step {
-		lags = append(lags, lag)
-	}
-	return lags
-}
+// maxUserChats is the number of chats that a user with more chats, such as an automated client, counts as.
+const maxUserChats = 3
 
 // sample is one release's part of a chat.
 type sample struct {
-	*chat
-	*part
+	*chats.Record
+	*chats.Part
+	*attributes
 	owns    bool    // the chat is started, and its outcome is attributed to this part
 	share   float64 // the part's share of the chat's turns; 0 for events without a chat
 	weight  float64 // less than 1 for the chats of very active users
@@ -41,12 +30,34 @@ type sample struct {
 	stratum int     // index of the group of similar chats
 }
 
+// attributes holds the first values of a chat. The first topic is the reason why the user made contact.
+type attributes struct{ bot, channel, language, topic string }
+
+// amount returns how much the sample adds to a counter.
+func (s *sample) amount(c chats.Counter) (sum float64) {
+	if c.OfEvent != nil {
+		sum = max(0, c.InPart(s.Part)) // the other part may have the rating that was taken back
+	}
+	if s.owns {
+		sum += c.AtEnd(s.Record)
+	}
+	return sum
+}
+
+// segment returns the chat's segment as an index into chats.Reader.Values, or 0 if it has none.
+func (s *sample) segment() uint32 {
+	if s.End.Started {
+		return s.Segment
+	}
+	return s.SegmentOfEvents
+}
+
 // period holds the chats of one release during one span of time.
 type period struct {
-	from, to time.Time
-	lag      time.Duration // how long before the new period it lies
-	weekend  float64       // share of the period that falls on a weekend
-	blank    bool          // no bot had any chats
+	report.TimeRange
+	days     int     // how many days before the new period it lies
+	weekend  float64 // share of the period that falls on a weekend
+	blank    bool    // no bot had any chats
 	samples  []sample
 	clusters int
 }
@@ -63,22 +74,13 @@ type noChatsError struct{ error }
 
 func (noChatsError) Unwrap() error { return ErrNoChats }
 
-// firstChats returns when the first chat of each side started. The entry for noSide covers all chats.
-func (c *Collector) firstChats() (first [newSide + 1]time.Time) {
-	note := func(ch *chat) {
-		at := time.Unix(0, ch.start)
-		for _, s := range [...]side{noSide, ch.parts[0].side, ch.parts[len(ch.parts)-1].side} {
-			if first[s].IsZero() || at.Before(first[s]) {
-				first[s] = at
+// firstChats returns when the first chat of each side started. The entry for chats.NoSide covers all chats.
+func (c *Collector) firstChats() (first [chats.NewSide + 1]time.Time) {
+	for _, record := range c.records {
+		for _, s := range [...]chats.Side{chats.NoSide, record.Parts[0].Side, record.Parts[len(record.Parts)-1].Side} {
+			if record.IsChat() && first[s].IsZero() {
+				first[s] = time.Unix(0, record.Start)
 			}
-		}
-	}
-	for _, ch := range c.ended {
-		note(ch)
-	}
-	for tracked, ch := range c.open {
-		if tracked.Session() != 0 {
-			note(ch)
 		}
 	}
 	return first
@@ -87,26 +89,27 @@ func (c *Collector) firstChats() (first [newSide + 1]time.Time) {
 // selectPeriods returns the periods to compare. If since is zero, it finds the time of the release.
 func (c *Collector) selectPeriods(since, end time.Time) (*periods, error) {
 	first := c.firstChats()
-	if n := len(c.Releases); since.IsZero() && c.new != "" {
-		since = first[newSide]
+	if n := len(c.Releases); since.IsZero() && c.New != "" {
+		since = first[chats.NewSide]
 	} else if since.IsZero() && n > 0 {
 		since = c.Releases[n-1].At
 	}
+	span := report.TimeRange{From: since.In(c.location), To: end.In(c.location)}
 	switch {
-	case first[noSide].IsZero():
+	case first[chats.NoSide].IsZero():
 		return nil, noChatsError{errors.New("there are no chats to compare")}
-	case c.new != "" && (first[oldSide].IsZero() || first[newSide].IsZero()):
+	case c.New != "" && (first[chats.OldSide].IsZero() || first[chats.NewSide].IsZero()):
 		return nil, noChatsError{c.unknownRelease()}
-	case c.new != "":
-		return &periods{new: c.period(newSide, since, end, 0), baseline: []*period{c.period(oldSide, since, end, 0)}, canary: true}, nil
+	case c.New != "":
+		return &periods{new: c.period(chats.NewSide, span, 0), baseline: []*period{c.period(chats.OldSide, span, 0)}, canary: true}, nil
 	case since.IsZero():
 		return nil, errors.New(`cannot determine the time of the release, because there is no custom event named "release"; set --from`)
 	}
-	p := &periods{new: c.period(noSide, since, end, 0)}
-	for _, lag := range Lags(end.Sub(since)) {
+	p := &periods{new: c.period(chats.NoSide, span, 0)}
+	for _, days := range lookback.BaselineDays(span) {
 		// A period may start up to an hour before the first chat, because a quiet night may have no chats.
-		if from := since.Add(-lag); !from.Before(first[noSide].Add(-time.Hour)) {
-			p.baseline = append(p.baseline, c.period(noSide, since, end, lag))
+		if from := lookback.DaysEarlier(span, days).From; !from.Before(first[chats.NoSide].Add(-time.Hour)) {
+			p.baseline = append(p.baseline, c.period(chats.NoSide, span, days))
 		} else if len(p.baseline) == 0 {
 			return nil, fmt.Errorf("not enough history to compare with: the events must go back to %s", from.UTC().Format(time.RFC3339))
 		}
@@ -116,26 +119,31 @@ func (c *Collector) selectPeriods(since, end time.Time) (*periods, error) {
 
 func (c *Collector) unknownRelease() error {
 	available := strings.Join(slices.Sorted(maps.Keys(c.sources)), ", ")
-	if len(c.versions) > 0 {
-		available += ", and the available versions are " + strings.Join(slices.Sorted(maps.Keys(c.versions)), ", ")
+	if versions := c.Names(chats.Version); len(versions) > 0 {
+		available += ", and the available versions are " + strings.Join(versions, ", ")
 	}
 	return fmt.Errorf("no chats found for --old=%s or for --new=%s; the available sources are %s",
-		c.old, c.new, strings.Map(metric.Printable, available))
+		c.Old, c.New, strings.Map(metric.Printable, available))
 }
 
-// period returns the chats of one side that lie entirely between two times, which are both moved
-// back by lag. All periods therefore omit unfinished chats in the same way.
-func (c *Collector) period(s side, from, to time.Time, lag time.Duration) *period {
-	p := &period{from: from.Add(-lag), to: to.Add(-lag), lag: lag}
-	p.weekend = weekendShare(p.from.In(cmp.Or(c.location, time.UTC)), p.to)
-	start, end := p.from.UnixNano(), p.to.UnixNano()
-	for _, ch := range c.all {
-		if ch.start < start || ch.last > end {
+// period returns the chats of one side that started and became quiet within the same hours as span, the given number of days
+// earlier. All periods therefore judge and omit unfinished chats in the same way.
+func (c *Collector) period(side chats.Side, span report.TimeRange, days int) *period {
+	p := &period{TimeRange: lookback.DaysEarlier(span, days), days: days}
+	p.weekend = weekendShare(p.From, p.To)
+	shared := map[attributes]*attributes{}
+	for _, record := range c.startedBetween(p.From, p.To) {
+		if record = record.AsOf(p.To.UnixNano()); record == nil {
 			continue
 		}
-		for i := range ch.parts {
-			if ch.parts[i].side == s {
-				p.samples = append(p.samples, sample{chat: ch, part: &ch.parts[i], owns: ch.started && i == int(ch.owner), share: ch.shareOf(i)})
+		a := attributes{c.First(record, chats.Bot), c.First(record, chats.Channel), c.First(record, chats.Language), c.First(record, chats.Topic)}
+		if shared[a] == nil {
+			shared[a] = new(a)
+		}
+		for i := range record.Parts {
+			if part := &record.Parts[i]; part.Side == side {
+				owns := record.End.Started && i == int(record.Owner)
+				p.samples = append(p.samples, sample{Record: record, Part: part, attributes: shared[a], owns: owns, share: c.shareOf(record, i)})
 			}
 		}
 	}
@@ -144,16 +152,24 @@ func (c *Collector) period(s side, from, to time.Time, lag time.Duration) *perio
 	return p
 }
 
+// startedBetween returns the records that started at or after from, up to and including to.
+func (c *Collector) startedBetween(from, to time.Time) []*chats.Record {
+	first := sort.Search(len(c.records), func(i int) bool { return c.records[i].Start >= from.UnixNano() })
+	end := sort.Search(len(c.records), func(i int) bool { return c.records[i].Start > to.UnixNano() })
+	return c.records[first:max(first, end)]
+}
+
 // shareOf returns a part's share of the chat's turns.
-func (ch *chat) shareOf(i int) float64 {
-	turns := func(p *part) float64 { return float64(max(p.counts[botMessages], p.counts[userMessages], 1)) }
+func (c *Collector) shareOf(record *chats.Record, i int) float64 {
 	switch {
-	case !ch.started:
+	case !record.End.Started:
 		return 0
-	case len(ch.parts) == 1:
+	case len(record.Parts) == 1:
 		return 1
 	}
-	return turns(&ch.parts[i]) / (turns(&ch.parts[0]) + turns(&ch.parts[1]))
+	ofBot, ofUser := c.Counter(chats.BotMessagesPerChat.PerChat.Numerator, ""), c.Counter(chats.RepeatedRate.PerChat.Denominator, "")
+	turns := func(i int) float64 { return max(ofBot.InPart(&record.Parts[i]), ofUser.InPart(&record.Parts[i]), 1) }
+	return turns(i) / (turns(0) + turns(1))
 }
 
 func weekendShare(from, to time.Time) float64 {
@@ -174,10 +190,10 @@ func (p *period) groupByUser() {
 	var sizes []float64
 	for i := range p.samples {
 		s := &p.samples[i]
-		n, known := index[s.user]
-		if !known || s.user == 0 {
+		n, known := index[s.User]
+		if !known || s.User == 0 {
 			n, sizes = len(sizes), append(sizes, 0)
-			index[s.user] = n
+			index[s.User] = n
 		}
 		s.cluster = n
 		sizes[n]++
@@ -226,7 +242,7 @@ func (p *periods) split(key func(*sample) string) map[string]*periods {
 			k := key(&whole.samples[j])
 			if members[k] == nil {
 				for _, w := range all {
-					members[k] = append(members[k], &period{from: w.from, to: w.to, lag: w.lag, weekend: w.weekend, blank: w.blank})
+					members[k] = append(members[k], &period{TimeRange: w.TimeRange, days: w.days, weekend: w.weekend, blank: w.blank})
 				}
 			}
 			members[k][i].samples = append(members[k][i].samples, whole.samples[j])

@@ -23,7 +23,7 @@ const (
 	Better          = "better"
 	NotSignificant  = "no change seen"
 	WithinTolerance = "within tolerance" // a significant change for the worse that is too small to matter
-	Changed         = "changed"          // a significant change in an evaluator's score, which can be good or bad
+	Changed         = "changed"          // a significant change that can be good or bad, such as in an evaluator's score
 )
 
 // ErrNoChats indicates that a release has no chats at all.
@@ -43,6 +43,8 @@ type Result struct {
 	Rejections []Rejection `json:"rejected_events"`
 	// SharedChats is the number of chats that both versions served.
 	SharedChats int `json:"shared_chats"`
+	// Unfinished is the number of chats since the release that are left out, because they had not become quiet.
+	Unfinished int `json:"-"`
 	// BaselineDays lists how many days before the release each period of the baseline lies. It is
 	// empty when comparing versions.
 	BaselineDays []int     `json:"baseline_days_earlier"`
@@ -60,6 +62,10 @@ type Comparison struct {
 	// Doubts describes signs of harm that do not prove the release worse. A comparison with doubts
 	// never has the verdict MayStay, and must not be approved for a lack of chats either.
 	Doubts []string `json:"doubts"`
+	// Question is the argument with which the why command investigates the first doubt, or "".
+	Question string `json:"-"`
+	// Notes gives the plain values of the KPIs whose compared values differ noticeably from them.
+	Notes []string `json:"-"`
 }
 
 // BotResult is the outcome for one bot.
@@ -74,7 +80,6 @@ type BotResult struct {
 // also exceeds Tolerance.
 type Change struct {
 	collectors.KPI `json:"-"`
-	Question       string  `json:"-"`   // the argument with which the why command investigates the KPI
 	JSONKey        string  `json:"kpi"` // see [collectors.KPI.Key]
 	Old            float64 `json:"old"`
 	New            float64 `json:"new"`

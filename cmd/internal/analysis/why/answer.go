@@ -27,7 +27,10 @@ type Answer struct {
 	Endings    []EndingCount // how the abandoned chats ended; nil if the question is not about abandoned chats
 	Patterns   []Pattern     // rises that are not causes, because they recur at the same time every day or week
 	Rejections *Rejections   // nil unless the share of rejected events clearly rose
-	MayBeOlder bool          // the problem may have begun before Since, in a gap between Cases.Periods
+	// Weighted is the failure rate in percent if very active users have less weight, as they do in the search for causes. It is nil
+	// unless it differs noticeably from the plain rate.
+	Weighted   *float64
+	MayBeOlder bool // the problem may have begun before Since, in a gap between Cases.Periods
 }
 
 // Attributes are the dimension values that the cases of a Cause or a Pattern have in common.
@@ -89,17 +92,17 @@ type Cause struct {
 	Chats         []string // IDs of example chats with a failure, from different users
 }
 
-// Compare compares the period [from, until] with the time before it, and finds what the additional
+// compare compares the period [from, until] with the time before it, and finds what the additional
 // failures have in common. If the start time is zero, the period starts at the most significant
 // rise in failures.
-func (c *Cases) Compare(from, until time.Time) Answer {
-	s := newSample(c.judgedCases(until.UnixNano()), c.Values)
+func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
+	s := newSample(cases, c.Values)
 	s.calls, s.ownPastOnly, s.zone = c.question.calls, c.looksForSegment(), c.zone
 	if len(c.Periods) > 1 {
 		s.recent = c.Periods[len(c.Periods)-1].From.UnixNano()
 	}
 	a := s.compare(from, until)
-	a.Question = c.question
+	a.Weighted = s.weightedPercent(a)
 	if c.question.abandonment {
 		a.Endings = countEndings(s.cases[a.Before.All:], s.cases[:a.Before.All])
 	}

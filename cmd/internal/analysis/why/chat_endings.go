@@ -21,8 +21,8 @@ type EndingCount struct {
 	Now, Before Share
 }
 
-func endingOf(chat *chats.Chat, end *session.Chat) Ending {
-	switch {
+func endingOf(chat *chats.Record) Ending {
+	switch end := &chat.End; {
 	case end.Outcome != session.Abandoned:
 		return 0
 	case end.AwaitsReply && !chat.Answered:

@@ -26,18 +26,24 @@ func TestCasesOfEachQuestionMatchGoldenFile(t *testing.T) {
 	require.NoError(t, err)
 	have := &txtar.Archive{Comment: a.Comment, Files: a.Files[:1:1]}
 	for i := range questions {
-		c, set := New(&questions[i], collectors.Defaults())
+		q := &questions[i]
+		if q.names == nil || q.traffic {
+			continue
+		}
+		c, set := New(q, collectors.Defaults())
 		scenario.Apply(t, set, string(a.Files[0].Data))
 		var text strings.Builder
-		for _, is := range c.judgedCases(math.MaxInt64) {
+		cases := c.judgedCases(math.MaxInt64)
+		first := q.criteria(baselineAmounts(cases, time.Time{}))[0]
+		for _, is := range cases {
 			var with []string
 			for _, n := range is.factors {
 				with = append(with, c.Values[n].String())
 			}
-			fmt.Fprintf(&text, "%s %s %s: %s\n", map[bool]string{true: "-", false: "+"}[is.bad], time.Unix(0, is.at).UTC().Format(time.TimeOnly), is.ID,
+			fmt.Fprintf(&text, "%s %s %s: %s\n", map[bool]string{true: "-", false: "+"}[first.fails(is.amount)], time.Unix(0, is.at).UTC().Format(time.TimeOnly), is.ID,
 				strings.Join(with, ", "))
 		}
-		have.Files = append(have.Files, txtar.File{Name: questions[i].names[0] + ": " + questions[i].String(), Data: []byte(text.String())})
+		have.Files = append(have.Files, txtar.File{Name: q.Name() + ": " + q.Cases + " " + first.predicate, Data: []byte(text.String())})
 	}
 	golden.File(t, file, string(txtar.Format(have)))
 }
@@ -68,7 +74,7 @@ func TestEndedChatsAreFreed(t *testing.T) {
 		fmt.Fprintf(&story, "%02d:%02d:01 shop web c%d message.bot\n", i/60, i%60, i)
 	}
 	scenario.Apply(t, set, story.String())
-	require.Less(t, len(c.pending)+len(c.closed), 100)
+	require.Less(t, total-len(c.judged), 100, "chats that are still kept")
 	require.Len(t, c.judgedCases(math.MaxInt64), total)
 	require.Len(t, c.factorSets, 1)
 	require.LessOrEqual(t, reflect.TypeFor[judgedCase]().Size(), uintptr(32))

@@ -8,26 +8,25 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
-	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 // Question defines a kind of failure to investigate, such as abandoned chats or slow replies. It
 // examines the same things that the corresponding alert counts: chats, replies or calls (the
 // "cases").
 type Question struct {
-	names     []string // alerts and KPIs that this question explains
-	Cases     string   // plural noun for the cases, such as "chats"
-	predicate string   // describes the failure in a sentence, such as "were abandoned" in "20% of 692 chats were abandoned"
+	names []string // alerts and KPIs that this question explains
+	Cases string   // plural noun for the cases, such as "chats"
+	// predicate describes the failure in a sentence, such as "were abandoned" in "20% of 692 chats were abandoned". LIMIT stands for a
+	// threshold, such as "more than 2s". ITEM stands for the item of the measure.
+	predicate string
 
-	// judgeEvent decides whether an event counts as a success or a failure. judgeEnd does the same
-	// for a chat that has ended. Either may be nil.
-	judgeEvent func(*session.Fact) verdict
-	judgeEnd   func(*chats.Chat, *session.Chat) verdict
-	// idleTimeout is how long a chat may be inactive before it is closed and judged. It is the same
-	// on all channels. Otherwise an abandoned messenger chat would not be counted for a day, while
-	// a successful chat often ends immediately.
+	measure chats.Measure // its denominator counts the cases, and its numerator gives their amounts
+	fixed   []criterion   // replaces the criteria that follow from the measure; see Question.criteria
+	perChat bool          // the cases are chats, although the denominator counts events
+	traffic bool          // the failures are the chats that did not take place
+	// idleTimeout is how long a chat that is still open must be quiet before it is judged. It is the same on all channels. Otherwise
+	// an abandoned messenger chat would not be counted for a day, while a successful chat often ends immediately.
 	idleTimeout time.Duration
 	// perTurn looks for causes only in the turn (user message and reply) that failed, instead of in
 	// the whole chat. If whole chats are judged, the last turn is used.
@@ -37,12 +36,11 @@ type Question struct {
 	// chats.Topic allows the chats.Dimension constants from Bot to Topic, and so excludes agents,
 	// models and tools.
 	lastDimension chats.Dimension
-	// needs is the data without which every case would get the same verdict. It is nil if the cases
-	// themselves are all that the question needs.
-	needs *Data
+	// needs names the data of the numerator, if a chat log may not record it at all.
+	needs string
 	// abandonment is true if abandoned chats count as failures, so that the answer says how they ended.
 	abandonment bool
-	// ratings is true if the cases are ratings, which can arrive or change long after their chat has ended.
+	// ratings is true if the cases depend on ratings or evaluations, which can arrive or change long after their chat has ended.
 	ratings bool
 	// ServiceDesk is true if the outcome depends on the human agents rather than on the bot.
 	ServiceDesk bool
@@ -54,140 +52,20 @@ type Question struct {
 	KPI string
 }
 
-// Data is something that a chat log may not record at all.
-type Data struct {
-	Name   string // a plural noun
-	occurs func(*session.Fact) bool
+// Fallbacks is the value of Cases.Missing if no message was a fallback.
+const Fallbacks = "fallbacks"
+
+// judgesChats reports whether each chat is at most one case.
+func (q *Question) judgesChats() bool {
+	return q.perChat || q.measure.PerChat.Denominator.OfEvent == nil
 }
 
-// The data that questions can need.
-var (
-	Fallbacks        = &Data{"fallbacks", func(f *session.Fact) bool { return f.NewFallback }}
-	handoverRequests = &Data{"handover requests", func(f *session.Fact) bool { return f.FirstRequest }}
-	responseTimes    = &Data{"response times", func(f *session.Fact) bool { return f.Response > 0 }}
-)
-
-// verdict says whether a chat, reply or call counts as a success or a failure.
-type verdict uint8
-
-const (
-	none verdict = iota // the event or chat is irrelevant to the question
-	good
-	bad
-	withdrawn // cancels an earlier verdict, as when a user takes back a rating
-)
-
-// Thresholds of the alerts on slow replies and on long waits for a human agent.
-const (
-	SlowAnswer = 10 * time.Second
-	LongWait   = 5 * time.Minute
-)
-
-var questions = []Question{
-	{
-		names: []string{"BotChatsAbandoned", "Abandonment rate"}, Cases: "chats", predicate: "were abandoned",
-		idleTimeout: 10 * time.Minute, judgeEnd: abandoned, perTurn: true, abandonment: true,
-	},
-	{
-		names: []string{"BotSilent"}, Cases: "chats", predicate: "ended without a reply or with a fallback",
-		idleTimeout: 3 * time.Minute, judgeEnd: abandoned, perTurn: true, abandonment: true,
-	},
-	{
-		names: []string{"BotHandoverRateHigh", "Chat handover rate"}, Cases: "chats", predicate: "had a handover request",
-		idleTimeout: 10 * time.Minute, needs: handoverRequests,
-		judgeEnd: func(c *chats.Chat, end *session.Chat) verdict { return judge(end.Started, c.HandoverRequested) },
-	},
-	{
-		names: []string{"Containment rate"}, Cases: "chats", predicate: "were escalated to a human agent or abandoned",
-		abandonment: true,
-		idleTimeout: 10 * time.Minute, judgeEnd: func(_ *chats.Chat, c *session.Chat) verdict {
-			return judge(engaged(c), c.Outcome == session.Escalated || c.Outcome == session.Abandoned)
-		},
-	},
-	{
-		names: []string{"BotHandoverFell"}, Cases: "chats", predicate: "had no handover request",
-		idleTimeout: 10 * time.Minute, needs: handoverRequests,
-		judgeEnd: func(c *chats.Chat, end *session.Chat) verdict { return judge(end.Started, !c.HandoverRequested) },
-		// Do not blame agents, models or tools. Chats without a handover last longer, so they
-		// naturally involve more of them.
-		lastDimension: chats.Topic,
-	},
-	{
-		names: []string{"BotHandoverUnanswered", "Missed handover rate"},
-		Cases: "handover requests", predicate: "were never accepted by a human agent", ServiceDesk: true,
-		idleTimeout: time.Hour, judgeEvent: func(f *session.Fact) verdict { return judge(f.Accepted, false) },
-		judgeEnd: func(_ *chats.Chat, c *session.Chat) verdict { return judge(c.Unanswered, true) },
-	},
-	{
-		names: []string{"BotHandoverWaitLong", "Average handover wait time"},
-		Cases: "accepted handover requests", predicate: "had a wait time of more than 5 minutes", ServiceDesk: true,
-		judgeEvent: func(f *session.Fact) verdict { return judge(f.Accepted, f.Wait > int64(LongWait)) },
-	},
-	{
-		names: []string{"BotFallbackRateHigh", "Fallback rate"}, Cases: "bot messages", predicate: "were fallbacks", perTurn: true,
-		needs: Fallbacks,
-		judgeEvent: func(f *session.Fact) verdict {
-			return judge(f.Kind == event.MessageBot && (!f.IsContinuation || f.NewFallback), f.NewFallback)
-		},
-	},
-	{
-		names: []string{"BotAnswersSlow", "Average bot response time"},
-		Cases: "bot responses", predicate: "took more than 10 seconds", perTurn: true, needs: responseTimes,
-		judgeEvent: func(f *session.Fact) verdict {
-			return judge(f.IsFirstAnswer && f.Kind != event.MessageOperator, f.Response > int64(SlowAnswer))
-		},
-	},
-	{
-		names: []string{"BotNegativeFeedbackHigh", "Positive feedback rate"},
-		Cases: "feedback ratings", predicate: "were negative", perTurn: true, ratings: true,
-		judgeEvent: func(f *session.Fact) verdict {
-			if f.Rating == event.Neutral || f.Rating == event.Withdrawn {
-				return withdrawn
-			}
-			return judge(f.Rating != event.Unrated, f.Rating == event.Negative)
-		},
-	},
-	{
-		names: []string{"BotCSATLow", "BotCSATDropped", "Satisfaction rate", "CSAT score"},
-		Cases: "CSAT ratings", predicate: "were 3 or lower on the 5-point scale", ratings: true,
-		judgeEvent: func(f *session.Fact) verdict { return judge(f.CSAT > 0, f.CSAT < 4) },
-	},
-	{
-		names: []string{"BotModelErrorsHigh", "LLM error rate"}, Cases: "LLM calls", predicate: "failed", perTurn: true, calls: true,
-		judgeEvent: func(f *session.Fact) verdict { return judge(f.Kind == event.LLMCalled, f.Error != "") },
-	},
-	{
-		names: []string{"BotToolErrorsHigh", "Tool error rate"}, Cases: "tool calls", predicate: "failed", perTurn: true, calls: true,
-		judgeEvent: func(f *session.Fact) verdict { return judge(f.Kind == event.ToolCalled, f.Error != "") },
-	},
-	{
-		names: []string{"BotSegmentUnhealthy"}, Cases: "chats", predicate: "were abandoned", KPI: "Abandonment rate",
-		idleTimeout: 10 * time.Minute, judgeEnd: abandoned, perTurn: true, abandonment: true, AboutSegment: true,
-		second: &Question{
-			names: []string{"BotSegmentUnhealthy"}, Cases: "chats", predicate: "were escalated to a human agent", KPI: "Chat handover rate",
-			idleTimeout: 10 * time.Minute, judgeEnd: escalated, AboutSegment: true,
-		},
-	},
-}
-
-func engaged(c *session.Chat) bool { return c.Started && c.Outcome != session.Unengaged }
-
-func abandoned(_ *chats.Chat, c *session.Chat) verdict {
-	return judge(engaged(c), c.Outcome == session.Abandoned)
-}
-
-func escalated(_ *chats.Chat, c *session.Chat) verdict {
-	return judge(engaged(c), c.Outcome == session.Escalated)
-}
-
-func judge(counts, isBad bool) verdict {
-	switch {
-	case !counts:
-		return none
-	case isBad:
-		return bad
-	}
-	return good
+// about returns the question for one item of its measure.
+func (q *Question) about(item string) *Question {
+	narrowed := *q
+	narrowed.measure = q.measure.For(item)
+	narrowed.predicate = strings.Replace(q.predicate, "ITEM", item, 1)
+	return &narrowed
 }
 
 func (q *Question) String() string { return q.Cases + " " + q.predicate }
@@ -221,6 +99,11 @@ func Names() (list []string) {
 func Lookup(name string) (*Question, error) {
 	former, similar := formerNames(), ""
 	for i := range questions {
+		if item, ok := questions[i].measure.ItemIn(strings.TrimSpace(name)); ok {
+			q := questions[i].about(item)
+			q.names = []string{q.measure.Name}
+			return q, nil
+		}
 		for _, current := range questions[i].names {
 			for _, accepted := range []string{current, cmp.Or(former[current], current)} {
 				if strings.EqualFold(accepted, strings.TrimSpace(name)) {

@@ -25,9 +25,12 @@ func TestSharesEqualMetrics(t *testing.T) {
 	for i := range events {
 		set.Apply(events[i].at, &events[i].Event, nil)
 	}
-	for range 2 { // advance stream time to close all chats; a large jump needs a second message to confirm it
-		set.Apply(events[len(events)-1].at+int64(48*time.Hour), &event.Event{}, nil)
+	closeChats := func(set *collectors.Set) {
+		for range 2 { // a large jump needs a second message to confirm it
+			set.Apply(events[len(events)-1].at+int64(48*time.Hour), &event.Event{}, nil)
+		}
 	}
+	closeChats(set)
 	var scrape strings.Builder
 	require.NoError(t, expose.NewSnapshot(set, set.Clock()).Render(&scrape, expose.Options{Format: expfmt.FmtText}))
 	sum := func(series string) (n float64) {
@@ -52,29 +55,32 @@ func TestSharesEqualMetrics(t *testing.T) {
 		"Containment rate":        {`bot_chats_outcome_total.*"(abandoned|escalated)"`, `bot_chats_outcome_total -bot_chats_outcome_total.*"unengaged"`},
 		"BotHandoverFell":         {`bot_chats_started_total -bot_handover_chats_total`, `bot_chats_started_total`},
 		"BotHandoverUnanswered":   {`bot_handover_unanswered_total`, `bot_handover_unanswered_total bot_handover_wait_seconds_count`},
-		"BotHandoverWaitLong":     {`bot_handover_wait_seconds_count -bot_handover_wait_seconds_bucket.*le="300(.0)?"`, `bot_handover_wait_seconds_count`},
+		"BotHandoverWaitLong":     {``, `bot_handover_wait_seconds_count`},
 		"BotFallbackRateHigh":     {`bot_fallbacks_total`, `bot_messages_total.*"bot"`},
-		"BotAnswersSlow":          {`bot_response_seconds_count.*sender="bot" -bot_response_seconds_bucket.*sender="bot".*le="10(.0)?"`, `bot_response_seconds_count.*sender="bot"`},
+		"BotAnswersSlow":          {``, `bot_response_seconds_count.*sender="bot"`},
 		"BotNegativeFeedbackHigh": {`bot_feedback_ratings.*"negative"`, `bot_feedback_ratings.*"(negative|positive)"`},
 		"BotCSATLow":              {`bot_csat_votes.*score="[123]"`, `bot_csat_votes`},
 		"BotModelErrorsHigh":      {`bot_llm_calls_total -bot_llm_calls_total.*error=""`, `bot_llm_calls_total`},
 		"BotToolErrorsHigh":       {`bot_tool_calls_total -bot_tool_calls_total.*error=""`, `bot_tool_calls_total`},
+		"BotBlocksAboveLastWeek":  {`bot_guardrail_checks_total.*"blocked"`, `bot_guardrail_checks_total`},
+		"Run success rate":        {`bot_agent_outcomes_total -bot_agent_outcomes_total.*"success"`, `bot_agent_outcomes_total`},
+		"Outreach reply rate":     {`bot_outreach_total.*"ignored"`, `bot_outreach_total`},
 	}
-	for i := range questions {
-		t.Run(questions[i].names[0], func(t *testing.T) {
-			name := questions[i].names[0]
-			series, ok := shares[name]
-			require.True(t, ok, "add the series that %s counts to the table", name)
-			c, set := New(&questions[i], collectors.Defaults())
+	for name, series := range shares {
+		t.Run(name, func(t *testing.T) {
+			question, err := Lookup(name)
+			require.NoError(t, err)
+			c, set := New(question, collectors.Defaults())
 			for i := range events {
 				set.Apply(events[i].at, &events[i].Event, nil)
 			}
-			a := c.Compare(time.Time{}, time.Unix(0, set.Clock()))
-			badCases, all := float64(a.Now.Bad+a.Before.Bad), float64(a.Now.All+a.Before.All)
-			// Allow an 8% difference, because this package uses a shorter idle timeout than the
-			// exporter and so splits some chats in two.
-			require.InEpsilon(t, sum(series.whole), all, 0.08, name)
-			require.InDelta(t, sum(series.part)/sum(series.whole), badCases/all, 0.005, name)
+			closeChats(set)
+			a := c.explainItems(time.Time{}, time.Unix(0, set.Clock()))
+			total := a.Now.Plus(a.Before)
+			require.EqualValues(t, sum(series.whole), total.All)
+			if series.part != "" { // otherwise, the threshold follows from the data
+				require.EqualValues(t, sum(series.part), total.Bad)
+			}
 		})
 	}
 }

@@ -127,8 +127,10 @@ func answer(t *testing.T, alert string, events []storedEvent) (Answer, map[strin
 		set.Apply(events[i].at, &events[i].Event, nil)
 	}
 	a, badChats := c.Explain(time.Time{}, time.Unix(0, set.Clock())), map[string]bool{}
+	criteria := q.criteria(baselineAmounts(c.judged, time.Time{}))
+	used := criteria[max(0, slices.IndexFunc(criteria, func(c criterion) bool { return c.predicate == a.Question.predicate }))]
 	for _, in := range c.judged {
-		if in.bad {
+		if used.fails(in.amount) {
 			badChats[in.ID] = true
 		}
 	}
@@ -158,6 +160,9 @@ func TestCauses(t *testing.T) {
 	for seed := uint64(2); seed < uint64(runs)+2; seed++ {
 		events, usual := simulatedEvents(seed), map[string]map[string]bool{}
 		for _, q := range questions {
+			if q.names == nil {
+				continue
+			}
 			steady++
 			a, badChats := answer(t, q.names[0], events)
 			record(q.names[0], a)

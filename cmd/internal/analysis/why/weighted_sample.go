@@ -2,6 +2,7 @@ package why
 
 import (
 	"cmp"
+	"math"
 	"slices"
 	"time"
 
@@ -48,6 +49,21 @@ func newSample(cases []judgedCase, values []chats.DimensionValue) *sample {
 		s.weight = append(s.weight, w)
 	}
 	return s
+}
+
+// weightedPercent returns the value for Answer.Weighted.
+func (s *sample) weightedPercent(a Answer) *float64 {
+	const minPoints, minShare = 2, 0.2
+	from, plain := a.Before.All, a.Now.Percent()
+	if a.Since.IsZero() {
+		from, plain = 0, a.Now.Plus(a.Before).Percent()
+	}
+	_, all := s.count(from, len(s.cases), nil)
+	weighted := 100 * all.bad / all.all
+	if math.Abs(weighted-plain) >= max(minPoints, minShare*plain) {
+		return &weighted
+	}
+	return nil
 }
 
 // index returns the index of the first case at or after the given time.

@@ -1,0 +1,142 @@
+package chats
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+// catalog holds the KPIs that have tallies. They are looked up by name, so that the commands still work if a module is deleted.
+var catalog = collectors.PerChatKPIs()
+
+// TallyNamed returns a tally of package collectors, or a tally that counts nothing if there is no such tally.
+func TallyNamed(name string) *collectors.Tally {
+	for i := range catalog {
+		for _, t := range []*collectors.Tally{catalog[i].PerChat.Numerator, catalog[i].PerChat.Denominator} {
+			if t != nil && t.Name == name {
+				return t
+			}
+		}
+	}
+	return &collectors.Tally{Name: name}
+}
+
+// Measure is a quotient that the verdict command compares and the why command examines.
+type Measure struct {
+	collectors.KPI
+	Item string // the item of the tallies that have items; see For
+	// Once is set if the numerator counts at most once in each chat.
+	Once bool
+	// prefix and suffix surround the item in the name. They are empty if the tallies have no items.
+	prefix, suffix string
+}
+
+// For returns the measure for one item, such as a currency.
+func (m Measure) For(item string) Measure {
+	m.Name, m.FormerName, m.Item = m.prefix+item+m.suffix, "", item
+	return m
+}
+
+// HasItems reports whether m stands for one measure for each item, which For selects.
+func (m Measure) HasItems() bool { return m.prefix != "" && m.Item == "" }
+
+// ItemsOf returns the items for which a measure has data.
+func (r *Reader) ItemsOf(m Measure) []string {
+	items := r.Items(m.PerChat.Numerator)
+	if m.PerChat.Denominator.Item != nil {
+		items = r.Items(m.PerChat.Denominator)
+	}
+	return slices.DeleteFunc(items, func(item string) bool { return item == "" || item == metric.Other })
+}
+
+// ItemIn returns the item for which m has the given name, ignoring the case of the other words.
+func (m Measure) ItemIn(name string) (item string, ok bool) {
+	end := len(name) - len(m.suffix)
+	if !m.HasItems() || end <= len(m.prefix) {
+		return "", false
+	}
+	return name[len(m.prefix):end], strings.EqualFold(name[:len(m.prefix)]+name[end:], m.prefix+m.suffix)
+}
+
+// KPINamed returns the measure for a KPI of package collectors.
+func KPINamed(name string) Measure {
+	i := slices.IndexFunc(catalog, func(k collectors.KPI) bool { return k.Name == name })
+	if i < 0 {
+		return derived(name, collectors.UnitRatio, &collectors.Tally{}, &collectors.Tally{})
+	}
+	return Measure{KPI: catalog[i]}
+}
+
+func derived(name string, unit collectors.Unit, numerator, denominator *collectors.Tally) Measure {
+	return Measure{KPI: collectors.KPI{Name: name, Unit: unit, PerChat: collectors.Quotient{Numerator: numerator, Denominator: denominator}}}
+}
+
+func share(name string, part, whole *collectors.Tally) Measure {
+	return derived(name, collectors.UnitRatio, part, whole)
+}
+
+// chatsWith returns the share of the chats that have an event of the tally. A fall is bad.
+func chatsWith(name string, events *collectors.Tally) Measure {
+	m := share(name, events, allChats)
+	m.Once, m.LowIsBad = true, true
+	return m
+}
+
+func (m Measure) itemized(prefix, suffix string) Measure {
+	m.prefix, m.suffix = prefix, suffix
+	return m
+}
+
+func (m Measure) withoutDirection() Measure {
+	m.NoDirection, m.LowIsBad = true, false
+	return m
+}
+
+// The measures that have no metric, or that have one value for each item.
+var (
+	EscalationRate     = share("Escalation rate", chatsThatEnded(session.Escalated), engagedChats)
+	UnengagedRate      = share("Chats without a user message", chatsThatEnded(session.Unengaged), allChats)
+	SingleMessageRate  = share("Chats that end after one message", singleMessageChats, engagedChats)
+	RepeatedRate       = share("User messages sent without a reply", repeatedMessages, TallyNamed("user_messages"))
+	UnpricedRate       = share("Unpriced LLM call rate", TallyNamed("unpriced_calls"), TallyNamed("model_calls"))
+	BotMessagesPerChat = derived("Bot messages per chat", collectors.UnitMean, TallyNamed("bot_messages"), allChats)
+	TokensPerChat      = derived("Tokens per chat", collectors.UnitCount, tokens, allChats)
+	CostPerChat        = derived("Cost per chat", collectors.UnitMoney, TallyNamed("cost"), allChats).itemized("Cost per chat in ", "")
+	ChatsWithCost      = chatsWith("Chats with a cost", pricedCalls)
+	ChatsWithFallback  = chatsWith("Chats with a fallback", TallyNamed("fallbacks"))
+	ChatsWithKind      = chatsWith("Chats with each kind of event", eventsByKind).itemized("Chats with ", " events")
+	ScoreByEvaluator   = KPINamed("Score by evaluator").itemized("Score by evaluator: ", "")
+	ChatsWithCustom    = chatsWith("Chats by custom event", customEvents).itemized("Chats by custom event: ", "").withoutDirection()
+	LabelShare         = share("Evaluations by label", labels.By(labelOf), labels).itemized("Evaluations by label: ", "").withoutDirection()
+)
+
+var (
+	allChats     = TallyNamed("chats")
+	engagedChats = TallyNamed("engaged_chats")
+
+	singleMessageChats = collectors.ChatTally("single_message_chats", func(c *session.Chat) bool {
+		return c.Messages == 1 && (c.Outcome == session.Contained || c.Outcome == session.Abandoned)
+	})
+	repeatedMessages = collectors.EventTally("repeated_messages", func(f *session.Fact) bool { return f.IsRepeated })
+	pricedCalls      = collectors.EventTally("priced_calls", func(f *session.Fact) bool { return f.HasCost })
+	tokens           = &collectors.Tally{
+		Name: "tokens", OfEvent: func(f *session.Fact) int64 { return int64(f.Tokens.Input + f.Tokens.Output) },
+	}
+	eventsByKind = collectors.EventTally("events", func(*session.Fact) bool { return true }).
+			By(func(f *session.Fact) string { return f.Kind.String() })
+	customEvents = collectors.EventTally("custom_events", func(f *session.Fact) bool {
+		return f.Kind == event.Custom && f.Key != collectors.ReleaseEvent
+	}).By(func(f *session.Fact) string { return f.Key })
+	// An evaluation with a score is compared by that score instead.
+	labels = collectors.EventTally("labels", func(f *session.Fact) bool { return f.Kind == event.EvaluationGiven && !f.HasGrade })
+)
+
+func chatsThatEnded(o session.Outcome) *collectors.Tally {
+	return collectors.ChatTally(o.String()+"_chats", func(c *session.Chat) bool { return c.Outcome == o })
+}
+
+func labelOf(f *session.Fact) string { return f.Evaluator + ", " + f.Label }

@@ -1,0 +1,226 @@
+package chats
+
+import (
+	"cmp"
+	"hash/maphash"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+// Options select the chats that a Reader reads, and the details that their records have.
+type Options struct {
+	Bot, Channel string // filters; empty matches all
+	// Segment is a further filter. Emit also gets the records of other segments, and must use Selects to apply it.
+	Segment  string
+	Old, New string // the versions or sources of two releases, whose events go to separate parts of a record
+
+	Tallies []*collectors.Tally // the totals to keep
+	Itemize collectors.Quotient // the KPI for which Record.Cases lists each reply, call or rating
+	Turns   bool                // keep the attributes of each turn
+	Quiet   time.Duration       // the shortest pause that Record.AsOf knows; 0 for none
+	// Keep is how long a record waits for late events after its chat has ended. If it is 0, the record waits until Finish.
+	Keep time.Duration
+
+	// Emit is called once for each record, when no further event can change it. Ended chats come in the order in which they
+	// ended, followed by the open chats in the order in which they were opened.
+	Emit func(*Record)
+}
+
+// Release is a release of a bot, as reported by the custom event "release".
+type Release struct {
+	Bot string
+	At  time.Time
+}
+
+// Reader groups events into records. It is not safe for concurrent use.
+type Reader struct {
+	Options
+	Values   []DimensionValue // all dimension values seen so far; the index is the value's ID, and ID 0 means no value
+	Releases []Release        // not filtered by Channel
+	Matched  int              // number of events in the emitted records that match all filters
+	// OnFact, if set, is called for every fact, even if it does not match the filters.
+	OnFact func(*session.Fact)
+
+	counters
+	set    *collectors.Set
+	seed   maphash.Seed
+	open   map[uint32]*Record // keyed by session number
+	latest map[uint64]*Record // keyed by Record.key; includes ended chats, because ratings arrive late
+	closed []closedRecord     // oldest first
+	ids    map[DimensionValue]uint32
+	names  map[string]string
+	waits  []int64 // of the accepted handover requests
+}
+
+// closedRecord is a record whose chat has not been open since the given stream time.
+type closedRecord struct {
+	*Record
+	since int64
+}
+
+// New returns a Reader and the collectors.Set that feeds it. The caller applies all events to the set, and then calls Finish.
+func New(cfg collectors.Config, o Options) (*Reader, *collectors.Set) {
+	r := &Reader{
+		Options: o, Values: make([]DimensionValue, 1), set: collectors.New(cfg), seed: maphash.MakeSeed(),
+		open: map[uint32]*Record{}, latest: map[uint64]*Record{}, ids: map[DimensionValue]uint32{}, names: map[string]string{},
+	}
+	r.set.OnFact(r.observe)
+	return r, r.set
+}
+
+// Seen reports whether any event matched the Bot and Channel filters.
+func (r *Reader) Seen() bool { return len(r.Values) > 1 }
+
+// Matches reports whether a fact has an event that matches the Bot and Channel filters.
+func (r *Reader) Matches(f *session.Fact) bool {
+	matchesBot := r.Bot == "" || r.Bot == f.Bot
+	matchesChannel := r.Channel == "" || r.Channel == f.Channel
+	return matchesBot && matchesChannel && f.Kind != event.None
+}
+
+func (r *Reader) observe(f *session.Fact) {
+	for r.Keep > 0 && len(r.closed) > 0 && r.closed[0].since+int64(r.Keep) < f.Clock {
+		r.emitOldest()
+	}
+	matchesBot := r.Bot == "" || r.Bot == f.Bot
+	if matchesBot && f.Kind == event.Custom && f.Key == collectors.ReleaseEvent {
+		r.Releases = append(r.Releases, Release{strings.Clone(f.Bot), time.Unix(0, f.At)})
+	}
+	r.endChats(f, false)
+	if r.Matches(f) {
+		r.addEvent(f)
+	}
+	r.endChats(f, true)
+	if r.OnFact != nil {
+		r.OnFact(f)
+	}
+}
+
+// endChats ends the chats that the event itself has closed if explicit is true, and otherwise the chats that timed out or were
+// evicted before the event.
+func (r *Reader) endChats(f *session.Fact, explicit bool) {
+	for i := range f.Closed {
+		end := &f.Closed[i]
+		c := r.open[end.Session]
+		if c == nil || explicit != (end.Reason == session.ReasonExplicit) {
+			continue
+		}
+		delete(r.open, end.Session)
+		c.End, c.Ended = *end, true
+		r.enqueue(c, f.Clock)
+	}
+}
+
+func (r *Reader) addEvent(f *session.Fact) {
+	c := r.recordFor(f)
+	c.events++
+	if f.Session != 0 {
+		r.addActivity(c, f)
+	}
+	r.addAttributes(c, f)
+	r.addTallies(c, f)
+	if f.Chat == "" { // no later event can refer to the record
+		r.emit(c)
+	}
+}
+
+// recordFor returns the record that an event belongs to, and creates it if necessary.
+func (r *Reader) recordFor(f *session.Fact) *Record {
+	key := maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.Chat})
+	if c := r.latest[key]; c != nil && (f.Session == 0 || f.Session == c.End.Session || !c.IsChat()) {
+		return c
+	}
+	c := &Record{ID: strings.Clone(f.Chat), Start: f.At, Last: f.Clock, Parts: make([]Part, 1), key: key}
+	c.Values = append(make([]uint32, 0, 12), r.Intern(DimensionValue{Bot, f.Bot, ""}), r.Intern(DimensionValue{Channel, f.Channel, ""}))
+	if f.Chat == "" {
+		return c
+	}
+	r.latest[key] = c
+	if f.Session == 0 {
+		r.enqueue(c, f.Clock)
+	}
+	return c
+}
+
+// addActivity applies an event to its open chat.
+func (r *Reader) addActivity(c *Record, f *session.Fact) {
+	if !c.IsChat() {
+		r.open[f.Session] = c
+		c.End.Session, c.Start, c.Source = f.Session, f.At, r.Name(f.Source)
+	} else if r.Quiet > 0 && f.Clock-c.Last >= int64(r.Quiet) {
+		c.notePause()
+	}
+	c.Start, c.Last = min(c.Start, f.At), f.Clock
+	if end, ok := r.set.Provisional(f); ok {
+		c.End = end
+	}
+	c.Initiator = max(c.Initiator, f.Initiator)
+	c.Answered = c.Answered || f.IsFirstAnswer
+	if f.FirstRequest {
+		c.Cause, c.Via = f.Cause, f.Via
+	}
+	if f.Accepted {
+		r.waits = append(r.waits, f.Wait)
+	}
+	if f.Kind == event.MessageBot && c.ReplySource == "" {
+		c.ReplySource = r.Name(f.Source)
+	}
+}
+
+func (r *Reader) enqueue(c *Record, clock int64) {
+	c.queued++
+	r.closed = append(r.closed, closedRecord{c, clock})
+}
+
+func (r *Reader) emitOldest() {
+	c := r.closed[0].Record
+	r.closed[0] = closedRecord{}
+	r.closed = r.closed[1:]
+	c.queued--
+	if c.queued == 0 && !c.isOpen() {
+		r.emit(c)
+	}
+}
+
+func (r *Reader) emit(c *Record) {
+	if r.latest[c.key] == c {
+		delete(r.latest, c.key)
+	}
+	if r.Selects(c.SegmentOfEvents) {
+		r.Matched += int(c.events)
+	}
+	r.Emit(c)
+}
+
+// Finish emits the remaining records. No more events may be applied afterward.
+func (r *Reader) Finish() {
+	for len(r.closed) > 0 {
+		r.emitOldest()
+	}
+	undecidedSince := r.set.Clock() - int64(r.Patience())
+	for _, serial := range slices.SortedFunc(maps.Keys(r.open), cmp.Compare) {
+		c := r.open[serial]
+		delete(r.open, serial)
+		if c.Last > undecidedSince {
+			c.End.Unanswered = false
+		}
+		r.emit(c)
+	}
+}
+
+// Patience returns how long a chat that is still open must have been quiet before its handover request counts as missed. That
+// is twice as long as nearly all of the latest accepted requests have waited, and at least Options.Quiet.
+func (r *Reader) Patience() time.Duration {
+	const latest, quantile = 100, 0.95
+	waits := slices.Sorted(slices.Values(r.waits[max(0, len(r.waits)-latest):]))
+	if len(waits) == 0 {
+		return r.Quiet
+	}
+	return max(r.Quiet, 2*time.Duration(waits[int(quantile*float64(len(waits)))]))
+}

@@ -1,0 +1,69 @@
+package verdict
+
+import (
+	"math"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+)
+
+const (
+	// unknownDirectionAlpha is the accepted probability of reporting a change by chance, summed over all bots and numbers.
+	// Such a change never fails a release, so it takes nothing from the budget of the KPIs.
+	unknownDirectionAlpha = 0.01
+
+	// A change is great if it is severe, or if it doubles or halves a share and is at least minGreatChange.
+	minGreatChange = 0.02
+)
+
+// compareUnknownDirections compares the numbers whose meaning the bot chooses: the scores and labels of evaluators, and custom events.
+// A change can be the improvement that the release was made for, so even a great change is only a doubt.
+func (c *comparer) compareUnknownDirections(budget float64) {
+	list := c.itemsOf(chats.ScoreByEvaluator)
+	for _, m := range slices.Concat(c.itemsOf(chats.ChatsWithCustom), c.itemsOf(chats.LabelShare)) {
+		if c.occurs(m, c.baseline...) { // a new name only shows that the release reports more
+			list = append(list, m)
+		}
+	}
+	for _, m := range list {
+		// Each direction is tested as if it were the bad direction, and gets half of the number's budget.
+		alpha := budget * unknownDirectionAlpha / float64(2*len(list))
+		k := c.rate(m, 0)
+		predictions, inflation := c.strata.predict(&k, c.periods)
+		for _, falls := range []bool{false, true} {
+			k.LowIsBad = falls
+			t, ok := c.testKPI(&k, predictions, inflation, alpha)
+			if !ok || t.Assessment != Worse {
+				continue
+			}
+			t.Assessment = Changed
+			c.KPIs = append(c.KPIs, t.Change)
+			if isGreat(&k, t.Old, t.New) {
+				c.doubt(m.Name, "%s changed greatly. Check whether the release was meant to change it.", m.Name)
+			}
+			break
+		}
+	}
+}
+
+func isGreat(k *kpi, old, now float64) bool {
+	size := math.Abs(now - old)
+	distanceToBound := min(old, now, 1-old, 1-now)
+	return size >= min(k.scale.severe(old), max(distanceToBound, minGreatChange))
+}
+
+// judgeSingleMessages takes the verdict away from the share of the chats that end after one message, which rises both if users give
+// up and if they get their answer at once. A rise is a doubt, unless the users' ratings have improved.
+func (c *comparer) judgeSingleMessages() {
+	find := func(m *chats.Measure, assessment string) int {
+		return slices.IndexFunc(c.KPIs, func(k Change) bool { return k.Name == m.Name && k.Assessment == assessment })
+	}
+	i := find(&chats.SingleMessageRate, Worse)
+	if i < 0 {
+		return
+	}
+	c.KPIs[i].Assessment = Changed
+	if find(&csatScore, Better) < 0 && find(&positiveFeedback, Better) < 0 {
+		c.doubt(c.KPIs[i].Name, "More chats end after one message. Check whether these users got their answer or gave up.")
+	}
+}

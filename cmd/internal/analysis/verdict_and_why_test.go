@@ -1,0 +1,158 @@
+package analysis
+
+import (
+	"encoding/json"
+	"fmt"
+	"math/rand/v2"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
+)
+
+// scriptedChat describes a chat with one question and one reply.
+type scriptedChat struct {
+	rng      *rand.Rand
+	number   int
+	released bool
+
+	user, fields, reply string // the last two are further fields of the question and the reply
+	latency, wait       time.Duration
+	requests, skipped   bool
+	more                [][2]string // the types and fields of further events
+}
+
+func (c *scriptedChat) chance(p float64) bool { return c.rng.Float64() < p }
+
+const scriptedRelease = "--from=2025-12-05T08:00:00Z"
+
+// releaseScript returns 600 chats from 08:00 to 16:00 on each of five days. The last day follows a release.
+func releaseScript(describe func(*scriptedChat)) *chatScript {
+	s, rng := &chatScript{}, rand.New(rand.NewPCG(9, 3))
+	for i := range 5 * 600 {
+		at, id := scriptStart.AddDate(0, 0, i/600).Add(8*time.Hour+time.Duration(i%600)*48*time.Second), fmt.Sprint("c", i)
+		c := scriptedChat{rng: rng, number: i, released: i >= 4*600, user: id, latency: time.Second}
+		if describe(&c); c.skipped {
+			continue
+		}
+		s.event(at, id, c.user, "message.user", c.fields)
+		at = at.Add(c.latency)
+		s.event(at, id, c.user, "message.bot", c.reply)
+		for _, e := range c.more {
+			s.event(at, id, c.user, e[0], e[1])
+		}
+		if c.requests {
+			s.event(at, id, c.user, "handover.requested", `,"via":"takeover"`)
+		}
+		if c.requests && c.wait > 0 {
+			s.event(at.Add(c.wait), id, c.user, "handover.accepted", "")
+		}
+	}
+	return s
+}
+
+func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
+	billing := func(c *scriptedChat) bool {
+		if !c.chance(0.3) {
+			c.fields = `,"topic":"orders"`
+			return false
+		}
+		c.fields = `,"topic":"billing"`
+		return c.released
+	}
+	choose := func(broken bool, yes, no string) string { return map[bool]string{true: yes, false: no}[broken] }
+	const topic = `Likely cause: topic "billing"`
+	for name, c := range map[string]struct {
+		describe       func(*scriptedChat)
+		code           int
+		finding, cause string
+	}{
+		"half of the late handovers are missed": {func(c *scriptedChat) {
+			if c.requests = c.chance(0.3); !c.released || c.chance(0.5) {
+				c.wait = time.Duration(11+c.rng.IntN(4)) * time.Minute
+			}
+		}, exitWorse, `Missed handover rate +0.0% +(4[5-9]|5[0-5])`, "were never accepted"},
+		"handovers wait longer": {func(c *scriptedChat) {
+			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: 8 * time.Minute, true: 3 * time.Hour / 2}[c.released]
+		}, 0, "you can keep the release", ""},
+		"logged-out users fail": {func(c *scriptedChat) {
+			if billing(c) {
+				c.reply = `,"fallback":true`
+			}
+			c.user = choose(strings.Contains(c.fields, "billing"), "anonymous", c.user)
+		}, exitWorse, `Containment rate +100.0% +(6[6-9]|7[0-4])`, topic},
+		"users with a shared ID fail": {func(c *scriptedChat) {
+			if billing(c) {
+				c.reply = `,"fallback":true`
+			}
+			c.user = choose(strings.Contains(c.fields, "billing"), "kiosk-7", c.user)
+		}, exitUndecided, "One user ID has many of these chats", "less weight"},
+		"one topic gets slower": {func(c *scriptedChat) {
+			if billing(c) {
+				c.latency = 8 * time.Second
+			}
+		}, exitWorse, "Average bot response time .* worse", topic},
+		"the fast replies get slower": {func(c *scriptedChat) {
+			if billing(c) {
+				c.latency = 20 * time.Second
+			} else if c.chance(0.1) {
+				c.latency = 30 * time.Second
+			}
+		}, exitWorse, "Average bot response time .* worse", topic},
+		"one topic costs more": {func(c *scriptedChat) {
+			c.more = [][2]string{{"llm.called", `,"provider":"p","model":"m","currency":"EUR","cost":` + choose(billing(c), "0.2", "0.01")}}
+		}, exitWorse, "Cost per chat in EUR .* worse", topic},
+		"surveys stop": {func(c *scriptedChat) {
+			if !c.released {
+				c.more = [][2]string{{"csat.offered", ""}}
+			}
+		}, exitWorse, "Chats with csat.offered events .* worse", "had no csat.offered event"},
+		"a score rises": {func(c *scriptedChat) {
+			c.more = [][2]string{{"evaluation.given", `,"evaluator":"toxicity","score":` + choose(billing(c), "0.9", "0.1")}}
+		}, exitUndecided, "Score by evaluator: toxicity changed greatly", topic},
+		"orders fall": {func(c *scriptedChat) {
+			if broken := billing(c); !broken && (strings.Contains(c.fields, "billing") || c.chance(0.15)) {
+				c.more = [][2]string{{"custom", `,"event":"order"`}}
+			}
+		}, exitUndecided, "custom event: order changed greatly", topic},
+		"one customer breaks": {func(c *scriptedChat) {
+			customer := c.number % 30
+			c.fields = fmt.Sprintf(`,"segment":"customer %d"`, customer)
+			c.reply = choose(c.number/30%5 == 0 || c.released && customer == 7, `,"fallback":true`, "")
+		}, exitUndecided, `segment "customer 7" went from`, `segment "customer 7"`},
+		"one language has no chats": {func(c *scriptedChat) {
+			c.fields = choose(c.chance(0.5), `,"language":"de"`, `,"language":"en"`)
+			c.skipped = c.released && strings.Contains(c.fields, "de")
+		}, exitWorse, "Chats with a user message .* worse", `Likely cause: language "de"`},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			script := releaseScript(c.describe)
+			out, code, err := script.run(t, VerdictCommand, scriptedRelease)
+			require.NoError(t, err)
+			require.Equal(t, c.code, code, out)
+			require.Regexp(t, c.finding, out)
+			if code == 0 {
+				return
+			}
+			_, suggested, _ := strings.Cut(out, " why '")
+			question, _, _ := strings.Cut(suggested, "'")
+			answer := script.why(t, question, scriptedRelease)
+			require.Contains(t, answer, c.cause)
+			require.NotContains(t, answer, " verdict ")
+
+			out, _, err = script.run(t, VerdictCommand, scriptedRelease, "--format=json")
+			require.NoError(t, err)
+			var result verdict.Result
+			require.NoError(t, json.Unmarshal([]byte(out), &result))
+			for _, k := range result.KPIs {
+				_, err := why.Lookup(k.JSONKey)
+				require.NoError(t, err)
+			}
+		})
+	}
+}

@@ -1,0 +1,94 @@
+package why
+
+import (
+	"cmp"
+	"slices"
+	"sort"
+	"time"
+)
+
+// Explain answers the question. If it covers two rates, Explain returns the answer about the rate that has the stronger evidence of a rise.
+func (c *Cases) Explain(from, until time.Time) Answer {
+	if c.question.traffic {
+		return c.explainTraffic(from, until)
+	}
+	a := c.explainItems(from, until)
+	if c.second == nil {
+		return a
+	}
+	b := c.second.explainItems(from, until)
+	if b.isStrongerThan(&a) {
+		a, b = b, a
+	}
+	if b.Causes != nil {
+		a.AlsoWorse = b.Question
+	}
+	if a.Causes == nil {
+		a.OtherRate = &b
+	}
+	return a
+}
+
+// explainItems returns the strongest answer among the items of the question, such as the evaluators.
+func (c *Cases) explainItems(from, until time.Time) Answer {
+	all := c.judgedCases(until.UnixNano())
+	if !c.question.measure.HasItems() {
+		return c.explainCases(c.question, all, from, until)
+	}
+	best := Answer{Question: c.question}
+	for i, item := range c.ItemsOf(c.question.measure) {
+		cases := slices.DeleteFunc(slices.Clone(all), func(in judgedCase) bool { return c.ItemOf(in.counter) != item })
+		if a := c.explainCases(c.question.about(item), cases, from, until); i == 0 || a.isStrongerThan(&best) {
+			best = a
+		}
+	}
+	return best
+}
+
+// explainCases tries the criteria of a question in turn. It returns the first answer that has a cause, or else the first answer.
+func (c *Cases) explainCases(q *Question, cases []judgedCase, from, until time.Time) (first Answer) {
+	for i, criterion := range q.criteria(baselineAmounts(cases, from)) {
+		for j := range cases {
+			cases[j].bad = criterion.fails(cases[j].amount)
+		}
+		a := c.compareAcrossGaps(cases, from, until)
+		a.Question = new(*q)
+		a.Question.predicate = criterion.predicate
+		if a.Causes != nil {
+			return a
+		}
+		if i == 0 {
+			first = a
+		}
+	}
+	return first
+}
+
+// baselineAmounts returns the amounts of the cases before from or, if there are none, of the older half of the cases.
+func baselineAmounts(cases []judgedCase, from time.Time) []float32 {
+	earlier := sort.Search(len(cases), func(i int) bool { return !time.Unix(0, cases[i].at).Before(from) })
+	amounts := make([]float32, cmp.Or(earlier, (len(cases)+1)/2))
+	for i := range amounts {
+		amounts[i] = cases[i].amount
+	}
+	return amounts
+}
+
+func (a *Answer) isStrongerThan(b *Answer) bool {
+	if (a.Causes == nil) != (b.Causes == nil) {
+		return a.Causes != nil
+	}
+	return a.evidence() > b.evidence()
+}
+
+// evidence returns the score (see differenceScore) of the rise in the first cause, or in all cases if no cause has a past to compare with.
+func (a *Answer) evidence() float64 {
+	now, before := a.Now, a.Before
+	if len(a.Causes) > 0 && a.Causes[0].Before.All > 0 {
+		now, before = a.Causes[0].Share, a.Causes[0].Before
+	}
+	if now.Percent() <= before.Percent() {
+		return 0
+	}
+	return differenceScore(now.tally(), before.tally())
+}

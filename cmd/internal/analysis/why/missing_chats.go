@@ -1,0 +1,94 @@
+package why
+
+import (
+	"math"
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+const (
+	minMissingShare    = 0.15 // of the expected chats
+	minMissingEvidence = 3    // standard errors
+	explainedShare     = 0.8  // of the missing chats, which a cause must account for
+)
+
+// trafficWindows are the times before the end of the period at which a fall in traffic may have begun.
+var trafficWindows = []time.Duration{15 * time.Minute, time.Hour, 3 * time.Hour, 12 * time.Hour, 24 * time.Hour, 72 * time.Hour}
+
+// explainTraffic compares the number of chats with the same hours of earlier days. The cases of the answer are the chats that
+// those days lead one to expect, and the bad cases are the chats that are missing.
+func (c *Cases) explainTraffic(from, until time.Time) Answer {
+	if !from.IsZero() {
+		return c.compareTraffic(from, until)
+	}
+	var best Answer
+	for _, window := range trafficWindows {
+		a := c.compareTraffic(until.Add(-window), until)
+		if best.Now.All == 0 || missingEvidence(a.Now) > missingEvidence(best.Now) {
+			best = a
+		}
+	}
+	return best
+}
+
+func missingEvidence(s Share) float64 { return float64(s.Bad) / math.Sqrt(2*float64(max(1, s.All))) }
+
+func isMissing(s Share) bool {
+	return missingEvidence(s) >= minMissingEvidence && s.Percent() >= 100*minMissingShare
+}
+
+func (c *Cases) compareTraffic(from, until time.Time) Answer {
+	s := newSample(c.judgedCases(until.UnixNano()), c.Values)
+	// count returns the number of chats with each attribute. The element for the ID 0 counts all chats.
+	count := func(span report.TimeRange) []float64 {
+		counts := make([]float64, len(c.Values))
+		for _, in := range s.cases[s.index(span.From.UnixNano()):s.index(span.To.UnixNano())] {
+			counts[0]++
+			for _, id := range in.factors {
+				counts[id]++
+			}
+		}
+		return counts
+	}
+	span := report.TimeRange{From: from.In(c.zone), To: until.In(c.zone)}
+	var days [][]float64
+	for _, n := range lookback.BaselineDays(span) {
+		if same := lookback.DaysEarlier(span, n); c.covers(same) {
+			days = append(days, count(same))
+		}
+	}
+	a := Answer{Question: c.question, Since: from, Until: until, Rejections: c.rejections.rise(c.set, until)}
+	if days == nil {
+		a.Now.All = len(s.cases)
+		return a
+	}
+	slices.SortFunc(days, func(a, b []float64) int { return int(a[0] - b[0]) })
+	now, usual := count(span), days[(len(days)-1)/2]
+	missing := func(id int) Share { return Share{Bad: int(max(0, usual[id]-now[id])), All: int(usual[id])} }
+	a.Now, a.Before = missing(0), Share{All: int(usual[0])}
+	cause := Cause{Share: a.Now, Before: a.Before}
+	for id := 1; id < len(c.Values); id++ {
+		group := missing(id)
+		if isMissing(group) && float64(group.Bad) >= explainedShare*float64(a.Now.Bad) && group.clearlyWorseThan(cause.Share) {
+			cause = Cause{Values: Attributes{c.Values[id]}, Share: group, Before: Share{All: group.All}}
+		}
+	}
+	if isMissing(cause.Share) {
+		a.Causes = []Cause{cause}
+	}
+	return a
+}
+
+// covers reports whether the events of a span have been read. The span may start an hour before the first chat, because a
+// quiet night may have no chats.
+func (c *Cases) covers(span report.TimeRange) bool {
+	if len(c.judged) == 0 || span.From.Add(time.Hour).UnixNano() < c.judged[0].at {
+		return false
+	}
+	return c.Periods == nil || slices.ContainsFunc(c.Periods, func(p report.TimeRange) bool {
+		return !span.From.Before(p.From) && (p.To.IsZero() || !span.To.After(p.To))
+	})
+}
