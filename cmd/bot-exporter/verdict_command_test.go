@@ -59,7 +59,7 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 	code, out, err := runProgram(t, "", "verdict", "--bot=shop", "--events="+worse)
 	require.Equal(t, 3, code, err)
 	require.Regexp(t, `^Compared 1500 chats since 2026-03-09T08:00:00Z with 1500 chats from the same hours 7 days earlier\.\n\n`+
-		`KPI +Old +New +Change +Margin of error +Result\nContainment rate +9\d\.\d% +8\d\.\d% +-\d+\.\d pp +±\d\.\d pp +worse\n`, out)
+		`KPI +Old +New +Change +Margin of error +Tolerance +Result\nContainment rate +9\d\.\d% +8\d\.\d% +-\d+\.\d pp +±\d\.\d pp +none +worse\n`, out)
 	require.Contains(t, out, " why 'Containment rate' --from=2026-03-09T08:00:00Z --bot=shop --events="+worse)
 
 	code, out, err = runProgram(t, "", "verdict", "--old=/v1", "--new=/v2", "--format=json", "--events="+worse)

@@ -67,13 +67,14 @@ func (p *periods) countBy(attribute func(*sample) string) (counts map[string][2]
 	for _, period := range p.all() {
 		side := int(oneIf(period == p.new))
 		for i := range period.samples {
-			if s := &period.samples[i]; s.owns {
-				value := attribute(s)
-				n := counts[value]
-				n[side]++
-				counts[value] = n
-				totals[side]++
+			if !period.samples[i].owns {
+				continue
 			}
+			value := attribute(&period.samples[i])
+			n := counts[value]
+			n[side]++
+			counts[value] = n
+			totals[side]++
 		}
 	}
 	return counts, totals

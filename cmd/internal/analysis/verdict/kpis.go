@@ -196,13 +196,13 @@ func (c *comparer) costKPIs(t Tolerances) (list []kpi) {
 		return []kpi{unknown, c.mean(chats.TokensPerChat, t.Cost, minTokenChange)}
 	}
 	currencies := c.itemsOf(chats.CostPerChat)
-	wasFree := !slices.ContainsFunc(currencies, func(m chats.Measure) bool { return c.occurs(m, c.baseline...) })
+	wasFree := !slices.ContainsFunc(currencies, func(m *chats.Measure) bool { return c.occurs(*m, c.baseline...) })
 	for _, m := range currencies {
-		k := c.mean(m, t.Cost, minCostChange)
+		k := c.mean(*m, t.Cost, minCostChange)
 		switch {
-		case wasFree || c.occurs(m, c.baseline...):
+		case wasFree || c.occurs(*m, c.baseline...):
 			list = append(list, k)
-		case c.occurs(m, c.new):
+		case c.occurs(*m, c.new):
 			k.doubt = fmt.Sprintf("The release has costs in %s, which the baseline lacks, so costs cannot be compared.", m.Item)
 			list = append(list, k.asGuard())
 		}
@@ -211,11 +211,11 @@ func (c *comparer) costKPIs(t Tolerances) (list []kpi) {
 }
 
 // itemsOf returns a measure for each item of m, in alphabetical order.
-func (c *Collector) itemsOf(m chats.Measure) (list []chats.Measure) {
+func (c *Collector) itemsOf(m chats.Measure) (list []*chats.Measure) {
 	items := c.ItemsOf(m)
 	slices.Sort(items)
 	for _, item := range items {
-		list = append(list, m.For(item))
+		list = append(list, new(m.For(item)))
 	}
 	return list
 }

@@ -21,14 +21,14 @@ const (
 func (c *comparer) compareUnknownDirections(budget float64) {
 	list := c.itemsOf(chats.ScoreByEvaluator)
 	for _, m := range slices.Concat(c.itemsOf(chats.ChatsWithCustom), c.itemsOf(chats.LabelShare)) {
-		if c.occurs(m, c.baseline...) { // a new name only shows that the release reports more
+		if c.occurs(*m, c.baseline...) { // a new name only shows that the release reports more
 			list = append(list, m)
 		}
 	}
 	for _, m := range list {
 		// Each direction is tested as if it were the bad direction, and gets half of the number's budget.
 		alpha := budget * unknownDirectionAlpha / float64(2*len(list))
-		k := c.rate(m, 0)
+		k := c.rate(*m, 0)
 		predictions, inflation := c.strata.predict(&k, c.periods)
 		for _, falls := range []bool{false, true} {
 			k.LowIsBad = falls
