@@ -79,7 +79,7 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 
 	code, out, err = runProgram(t, "", "verdict", "--events="+stream(60, usual))
 	require.Equal(t, 4, code, err)
-	require.Regexp(t, `too few chats to judge the release\. Try again after \d+ more chats\.\n$`, out)
+	require.Regexp(t, `far fewer chats(?s:.*)the release is in doubt\. .* try again after \d+ more chats\.\n`, out)
 
 	code, _, err = runProgram(t, `{"specversion":"1.0","id":"1","source":"/v1","type":"bot.custom","time":"2026-03-09T08:00:00Z","data":{"bot":"shop","channel":"web","event":"release"}}`,
 		"verdict", "--events=-")

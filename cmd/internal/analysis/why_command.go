@@ -86,6 +86,8 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		switch {
 		case answer.Now.All+answer.Before.All == 0:
 			return 1, noCasesError(question)
+		case answer.Before.All == 0 && question.Traffic:
+			return 1, errors.New("no earlier day to compare the traffic with; the events must include the same hours of an earlier day")
 		case answer.Before.All == 0:
 			return 1, errors.New("no chats before --from to compare with; choose a later time, or omit --from")
 		}

@@ -138,7 +138,7 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 		}
 		numerator := c.Counter(q.measure.PerChat.Numerator, item)
 		in := judgedCase{at: record.Last, amount: float32(numerator.In(record)), counter: numerator.ID, ending: endingOf(record)}
-		if q.traffic {
+		if q.Traffic {
 			in.at = record.Start
 		}
 		add(in, c.factorsOf(record, &chats.Case{Turn: record.Turn}))

@@ -27,7 +27,7 @@ func TestCasesOfEachQuestionMatchGoldenFile(t *testing.T) {
 	have := &txtar.Archive{Comment: a.Comment, Files: a.Files[:1:1]}
 	for i := range questions {
 		q := &questions[i]
-		if q.names == nil || q.traffic {
+		if q.names == nil || q.Traffic {
 			continue
 		}
 		c, set := New(q, collectors.Defaults())

@@ -9,7 +9,7 @@ import (
 
 // Explain answers the question. If it covers two rates, Explain returns the answer about the rate that has the stronger evidence of a rise.
 func (c *Cases) Explain(from, until time.Time) Answer {
-	if c.question.traffic {
+	if c.question.Traffic {
 		return c.explainTraffic(from, until)
 	}
 	a := c.explainItems(from, until)

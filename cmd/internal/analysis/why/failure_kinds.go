@@ -24,7 +24,7 @@ type Question struct {
 	measure chats.Measure // its denominator counts the cases, and its numerator gives their amounts
 	fixed   []criterion   // replaces the criteria that follow from the measure; see Question.criteria
 	perChat bool          // the cases are chats, although the denominator counts events
-	traffic bool          // the failures are the chats that did not take place
+	Traffic bool          // the failures are the chats that did not take place
 	// idleTimeout is how long a chat that is still open must be quiet before it is judged. It is the same on all channels. Otherwise
 	// an abandoned messenger chat would not be counted for a day, while a successful chat often ends immediately.
 	idleTimeout time.Duration

@@ -116,7 +116,7 @@ var questions = []Question{
 	},
 	{
 		names: []string{"BotTrafficStopped", "Chats with a user message"}, Cases: "expected chats", predicate: "did not take place",
-		measure: abandonmentRate, traffic: true, lastDimension: chats.Segment,
+		measure: abandonmentRate, Traffic: true, lastDimension: chats.Segment,
 	},
 	aboutChats(chats.TokensPerChat, "used LIMIT tokens"),
 	aboutChats(chats.BotMessagesPerChat, "had LIMIT bot messages"),
