@@ -71,10 +71,12 @@ func TestVerdictAdviceFitsTheBotAndTheKPI(t *testing.T) {
 	require.Contains(t, text, "bot-exporter why 'Tool error rate' --from=2026-03-09T08:00:00Z --bot=shop\n")
 
 	text = verdictText(t, verdict.Result{
-		Comparison: verdict.Comparison{Verdict: verdict.Worse},
-		Rejections: []verdict.Rejection{{Kind: "message.bot", Reason: "invalid_value", Expected: 2, New: 480}},
+		Comparison:    verdict.Comparison{Verdict: verdict.Worse},
+		HasRejections: true,
+		Rejections:    []verdict.Rejection{{Kind: "message.bot", Reason: "invalid_value", Expected: 2, New: 480}},
 	}, "")
-	require.Contains(t, text, "Rejected message.bot events rose from 2 to 480 (reason: invalid_value).\n\nVerdict: significantly more events")
+	require.Contains(t, text, "Rejected message.bot events rose from 2 to 480 (reason: invalid_value).\n"+
+		"Rejected events have a tolerance of 2 times their earlier rate.\n\nVerdict: significantly more events")
 }
 
 func TestApprovalPointsOutAChangedEvaluationScore(t *testing.T) {

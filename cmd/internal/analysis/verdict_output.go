@@ -10,6 +10,7 @@ import (
 	"text/tabwriter"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/rejections"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -175,31 +176,33 @@ func adjustmentNotes(r *verdict.Result) (lines []string) {
 
 // printNotes prints the findings that are not KPIs.
 func printNotes(w io.Writer, r *verdict.Result) {
-	paragraph := func(lines []string) { printParagraph(w, lines) }
-	paragraph(adjustmentNotes(r))
-	var shifts, rejections, doubts []string
+	printParagraph(w, adjustmentNotes(r))
+	var shifts, rejected, doubts []string
 	for _, m := range r.Shifts {
 		shifts = append(shifts, fmt.Sprintf("Chats with %s went from %.0f%% to %.0f%% of all chats.", printable(m.Name), 100*m.Old, 100*m.New))
 	}
 	if len(shifts) > 0 && len(r.BaselineDays) > 0 {
 		shifts = append(shifts, "The old values are adjusted to the new mix of chats, unless that would hide a severe change.")
 	}
-	paragraph(shifts)
+	printParagraph(w, shifts)
 	if r.SharedChats > 0 {
-		paragraph([]string{
+		printParagraph(w, []string{
 			fmt.Sprintf("Both releases served %s. Replies and calls count for the release that made them,", cli.Plural(r.SharedChats, "chat")),
 			"and the outcome of a chat counts for the release that handled its last turn.",
 		})
 	}
 	for _, e := range r.Rejections {
-		rejections = append(rejections, fmt.Sprintf("Rejected %s rose from %.0f to %.0f (reason: %s).",
+		rejected = append(rejected, fmt.Sprintf("Rejected %s rose from %.0f to %.0f (reason: %s).",
 			strings.TrimSpace(e.Kind+" events"), e.Expected, e.New, e.Reason))
 	}
-	paragraph(rejections)
+	if r.HasRejections {
+		rejected = append(rejected, fmt.Sprintf("Rejected events have a tolerance of %d times their earlier rate.", rejections.Tolerance))
+	}
+	printParagraph(w, rejected)
 	for _, doubt := range r.Doubts {
 		doubts = append(doubts, printable(doubt))
 	}
-	paragraph(doubts)
+	printParagraph(w, doubts)
 }
 
 // printWorse prints the verdict for a release that is worse, and a command that looks for the cause.

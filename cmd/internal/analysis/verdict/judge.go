@@ -31,7 +31,7 @@ func (c *Collector) Judge(since, end time.Time, t Tolerances) (*Result, error) {
 	}
 	r := &Result{
 		Since: p.new.From.UTC(), Shifts: findShifts(p, c.Values), Bots: []BotResult{}, BaselineDays: baselineDays(p),
-		Rejections: describeRises(risen),
+		Rejections: describeRises(risen), HasRejections: len(c.rejected) > 0,
 	}
 	for i := range p.new.samples {
 		if s := &p.new.samples[i]; s.End.Started && len(s.Parts) > 1 {

@@ -41,6 +41,8 @@ type Result struct {
 	Bots   []BotResult `json:"bots"`
 	// Rejections lists the kinds of events that are rejected more often since the release.
 	Rejections []Rejection `json:"rejected_events"`
+	// HasRejections is set if any event was rejected, so that the tolerance for rejections applies.
+	HasRejections bool `json:"-"`
 	// SharedChats is the number of chats that both versions served.
 	SharedChats int `json:"shared_chats"`
 	// Unfinished is the number of chats since the release that are left out, because they had not become quiet.

@@ -56,8 +56,9 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	span := report.TimeRange{From: from.In(c.zone), To: until.In(c.zone)}
 	var days [][]float64
 	for _, n := range lookback.BaselineDays(span) {
-		if same := lookback.DaysEarlier(span, n); c.covers(same) {
-			days = append(days, count(same))
+		same := lookback.DaysEarlier(span, n)
+		if counts := count(same); c.covers(same) && counts[0] > 0 { // a day without any chats may be a gap in the data
+			days = append(days, counts)
 		}
 	}
 	a := Answer{Question: c.question, Since: from, Until: until, Rejections: c.rejections.rise(c.set, until)}
