@@ -39,7 +39,7 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 			require.Zero(t, sumCounter(set, collectors.EventsLost))
 
 			whole, wholeSet := why.New(q, p.cfg.KPIs)
-			whole.Periods, p.ranges = read.Periods, nil
+			whole.Periods, whole.Until, p.ranges = read.Periods, c.span.To, nil
 			_, err = p.read(t.Context(), wholeSet)
 			require.NoError(t, err)
 			from := read.Periods[len(read.Periods)-1].From
