@@ -19,8 +19,9 @@ import (
 // event writes an event of a chat on the bot "shop". The fields start with a comma.
 func (s *chatScript) event(at time.Time, chat, user, kind, fields string) {
 	s.chats++
-	fmt.Fprintf(s, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.%s","time":%q,`+
-		`"data":{"bot":"shop","channel":"web","chat":%q,"user":%q%s}}`+"\n", s.chats, kind, at.Format(time.RFC3339), chat, user, fields)
+	fmt.Fprintf(s, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.%s","time":%q,%s`+
+		`"data":{"bot":"shop","channel":"web","chat":%q,"user":%q%s}}`+"\n",
+		s.chats, kind, at.Format(time.RFC3339), s.attributes, chat, user, fields)
 }
 
 func (s *chatScript) run(t *testing.T, register func(*kingpin.Application) (string, cli.Command), args ...string) (string, int, error) {

@@ -20,6 +20,7 @@ type scriptedChat struct {
 	number   int
 	released bool
 
+	attributes          string // see chatScript
 	user, fields, reply string // the last two are further fields of the question and the reply
 	latency, wait       time.Duration
 	requests, skipped   bool
@@ -39,6 +40,7 @@ func releaseScript(describe func(*scriptedChat)) *chatScript {
 		if describe(&c); c.skipped {
 			continue
 		}
+		s.attributes = c.attributes
 		s.event(at, id, c.user, "message.user", c.fields)
 		at = at.Add(c.latency)
 		s.event(at, id, c.user, "message.bot", c.reply)
@@ -53,6 +55,31 @@ func releaseScript(describe func(*scriptedChat)) *chatScript {
 		}
 	}
 	return s
+}
+
+func TestWhyExaminesACanaryThatHasNoPast(t *testing.T) {
+	const start = "--from=2025-12-01T08:00:00Z"
+	for name, c := range map[string]struct {
+		fails func(c *scriptedChat, topic string) bool // in version 2
+		cause string
+	}{
+		"one topic":  {func(_ *scriptedChat, topic string) bool { return topic == "billing" }, `Likely cause: topic "billing", version "2"`},
+		"all topics": {func(c *scriptedChat, _ string) bool { return c.chance(0.3) }, `Likely cause: version "2"`},
+		"no fault":   {func(*scriptedChat, string) bool { return false }, "No likely cause was found."},
+	} {
+		t.Run(name, func(t *testing.T) {
+			script := releaseScript(func(chat *scriptedChat) {
+				version := 1 + chat.number%2
+				topic := []string{"orders", "billing", "always hard"}[chat.rng.IntN(3)]
+				chat.attributes = fmt.Sprintf(`"botversion":"%d",`, version)
+				chat.fields = fmt.Sprintf(`,"topic":%q`, topic)
+				if topic == "always hard" && chat.chance(0.5) || version == 2 && c.fails(chat, topic) {
+					chat.reply = `,"fallback":true`
+				}
+			})
+			require.Contains(t, script.why(t, "Containment rate", start), c.cause+"\n")
+		})
+	}
 }
 
 func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {

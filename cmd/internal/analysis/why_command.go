@@ -88,7 +88,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 			return 1, noCasesError(question)
 		case answer.Before.All == 0 && question.Traffic:
 			return 1, errors.New("no earlier day to compare the traffic with; the events must include the same hours of an earlier day")
-		case answer.Before.All == 0:
+		case answer.Before.All == 0 && !answer.SideBySide:
 			return 1, errors.New("no chats before --from to compare with; choose a later time, or omit --from")
 		}
 		result := whyResult{Answer: answer, question: answer.Question, link: *link, zone: p.cfg.KPIs.Session.Location, read: read}

@@ -18,6 +18,8 @@ import (
 type chatScript struct {
 	strings.Builder
 	chats int
+	// attributes holds further CloudEvents attributes for the method event, each followed by a comma.
+	attributes string
 }
 
 var scriptStart = time.Date(2025, 12, 1, 0, 0, 0, 0, time.UTC)

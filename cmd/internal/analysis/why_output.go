@@ -40,8 +40,11 @@ func (r *whyResult) writeText(out io.Writer) error {
 	if all := r.overall(); r.Since.IsZero() {
 		fmt.Fprintf(out, "Overall, %s.\n", printable(q.Describe(all.Percent(), countCases(all.All, q.Cases))))
 	} else {
-		fmt.Fprintf(out, "Since %s, %s, compared with %.0f%% before.\n", clock(r.Since),
-			printable(q.Describe(r.Now.Percent(), countCases(r.Now.All, q.Cases))), r.Before.Percent())
+		fmt.Fprintf(out, "Since %s, %s%s\n", clock(r.Since),
+			printable(q.Describe(r.Now.Percent(), countCases(r.Now.All, q.Cases))), comparedWith(r.Before))
+	}
+	if r.SideBySide {
+		fmt.Fprintln(out, "The releases that ran at the same time were compared with each other.")
 	}
 	if other := r.OtherRate; other != nil {
 		all := other.Now.Plus(other.Before)

@@ -31,6 +31,7 @@ type Answer struct {
 	// unless it differs noticeably from the plain rate.
 	Weighted   *float64
 	MayBeOlder bool // the problem may have begun before Since, in a gap between Cases.Periods
+	SideBySide bool // a new release was compared with the releases that ran at the same time
 }
 
 // Attributes are the dimension values that the cases of a Cause or a Pattern have in common.
@@ -102,6 +103,9 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 		s.recent = c.Periods[len(c.Periods)-1].From.UnixNano()
 	}
 	a := s.compare(from, until)
+	if a.Causes == nil && !from.IsZero() {
+		s.compareReleases(&a, a.Before.All)
+	}
 	a.Weighted = s.weightedPercent(a)
 	if c.question.abandonment {
 		a.Endings = countEndings(s.cases[a.Before.All:], s.cases[:a.Before.All])

@@ -82,6 +82,9 @@ func (t totals) score() float64 {
 
 // canBlameTraffic reports whether the attribute with ID n may be named for having more traffic.
 func (s *sample) canBlameTraffic(n int, all totals) bool {
+	if s.byRelease && isRelease(s.values[n]) {
+		return false
+	}
 	if s.values[n].Dimension == chats.Segment {
 		return all.rise >= minOverallScoreForGrowth && !s.ownPastOnly
 	}

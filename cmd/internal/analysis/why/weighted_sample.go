@@ -22,6 +22,8 @@ type sample struct {
 	calls  bool // LLM or tool calls are analyzed, so a model or tool can be the cause even if every call uses it
 	// ownPastOnly is true if a segment may be named only because its own failure rate rose, and not because its traffic grew.
 	ownPastOnly bool
+	// byRelease is true if the cases are sorted by release instead of time, so that naming a release would explain nothing.
+	byRelease bool
 
 	zone  *time.Location // time zone of daily patterns
 	local []uint32       // local time of each case in seconds; see localTimes
