@@ -2,6 +2,7 @@ package analysis
 
 import (
 	"encoding/json"
+	"slices"
 	"testing"
 	"time"
 
@@ -112,4 +113,18 @@ func TestWhyFindsAProblemThatHasLastedForDaysInALargeStream(t *testing.T) {
 	require.NoError(t, err)
 	require.Contains(t, out, `Likely cause: bot "shop"`)
 	require.Regexp(t, `may have begun at any time from 2026-03-09 \S+ to 2026-03-11 `, out)
+}
+
+func TestWhyFindsMissingChatsInALargeStream(t *testing.T) {
+	began := simulatedEnd.Add(-20 * time.Hour)
+	nats := storeSimulated(t, simulate.Config{NoAI: true, Adjust: func(at time.Time, bot, _ string, b *simulate.Behavior) {
+		if bot == "shop" && at.After(began) {
+			b.Load = simulate.MinLoad
+		}
+	}})
+	for _, flags := range [][]string{nil, {"--from=" + began.Format(time.RFC3339)}} {
+		out, err := runWhy(t, slices.Concat([]string{"BotTrafficStopped", "--max-events=15000"}, flags, nats)...)
+		require.NoError(t, err)
+		require.Contains(t, out, `Likely cause: bot "shop"`)
+	}
 }

@@ -12,7 +12,6 @@ import (
 const (
 	minMissingShare    = 0.15 // of the expected chats
 	minMissingEvidence = 3    // standard errors
-	explainedShare     = 0.8  // of the missing chats, which a cause must account for
 )
 
 // trafficWindows are the times before the end of the period at which a fall in traffic may have begun.
@@ -21,13 +20,20 @@ var trafficWindows = []time.Duration{15 * time.Minute, time.Hour, 3 * time.Hour,
 // explainTraffic compares the number of chats with the same hours of earlier days. The cases of the answer are the chats that
 // those days lead one to expect, and the bad cases are the chats that are missing.
 func (c *Cases) explainTraffic(from, until time.Time) Answer {
-	if !from.IsZero() {
-		return c.compareTraffic(from, until)
-	}
 	var best Answer
+	if !from.IsZero() {
+		best = c.compareTraffic(from, until)
+	}
+	if best.Before.All > 0 {
+		return best
+	}
+	// Even if the start is given, only the latest hours of the earlier days may have been read.
 	for _, window := range trafficWindows {
+		if until.Add(-window).Before(from) {
+			break
+		}
 		a := c.compareTraffic(until.Add(-window), until)
-		if best.Now.All == 0 || missingEvidence(a.Now) > missingEvidence(best.Now) {
+		if best.Before.All == 0 || missingEvidence(a.Now) > missingEvidence(best.Now) {
 			best = a
 		}
 	}
@@ -73,7 +79,8 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	cause := Cause{Share: a.Now, Before: a.Before}
 	for id := 1; id < len(c.Values); id++ {
 		group := missing(id)
-		if isMissing(group) && float64(group.Bad) >= explainedShare*float64(a.Now.Bad) && group.clearlyWorseThan(cause.Share) {
+		rest := Share{Bad: a.Now.Bad - group.Bad, All: a.Now.All - group.All}
+		if isMissing(group) && !isMissing(rest) && group.clearlyWorseThan(cause.Share) {
 			cause = Cause{Values: Attributes{c.Values[id]}, Share: group, Before: Share{All: group.All}}
 		}
 	}
