@@ -17,7 +17,7 @@ import (
 
 const (
 	// verdictMargin is read before and after each period that is compared. It shows which chats began
-	// before the period or went on after it, and it contains the late ratings.
+	// before the period or continued after it, and it contains the late ratings.
 	verdictMargin = time.Hour
 	// verdictHistory is read before the release, for the usual rate of rejected events. A version counts
 	// as new if it had no events for this long.

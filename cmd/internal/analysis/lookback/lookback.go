@@ -11,7 +11,7 @@ import (
 
 const day = 24 * time.Hour
 
-// DaysEarlier returns the same hours as r on an earlier day. The hours follow the clock of r's time zone, also across a change to
+// DaysEarlier returns the same hours as r on an earlier day. The hours follow the clock of r's time zone, even across a change to
 // or from daylight saving time.
 func DaysEarlier(r report.TimeRange, days int) report.TimeRange {
 	if days == 0 {

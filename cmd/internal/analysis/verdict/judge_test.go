@@ -186,6 +186,14 @@ func findings(r *Result) string {
 	return fmt.Sprint(list)
 }
 
+func TestFewerChatsWithOneMessageAreNotCalledBetter(t *testing.T) {
+	old := healthy()
+	old.turns = 1
+	r := deployments["periods"](t, old, healthy(), defaultTolerances)
+	i := slices.IndexFunc(r.KPIs, func(k Change) bool { return k.Name == "Chats that end after one message" })
+	require.Equal(t, Changed, r.KPIs[i].Assessment)
+}
+
 func TestVerdictsOnReleases(t *testing.T) {
 	type change = func(*behavior)
 	for name, c := range map[string]struct {

@@ -58,6 +58,9 @@ func (c *comparer) judgeSingleMessages() {
 	find := func(m *chats.Measure, assessment string) int {
 		return slices.IndexFunc(c.KPIs, func(k Change) bool { return k.Name == m.Name && k.Assessment == assessment })
 	}
+	if i := find(&chats.SingleMessageRate, Better); i >= 0 {
+		c.KPIs[i].Assessment = Changed
+	}
 	i := find(&chats.SingleMessageRate, Worse)
 	if i < 0 {
 		return
