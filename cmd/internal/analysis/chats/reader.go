@@ -113,6 +113,7 @@ func (r *Reader) endChats(f *session.Fact, explicit bool) {
 		}
 		delete(r.open, end.Session)
 		c.End, c.Ended = *end, true
+		c.copyTotals() // frees their spare capacity
 		r.enqueue(c, f.Clock)
 	}
 }

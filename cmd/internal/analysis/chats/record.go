@@ -72,10 +72,14 @@ func (c *Record) notePause() {
 	state := *c
 	state.End.Unanswered = false // the request can still be accepted
 	state.Parts = slices.Clone(c.Parts)
-	for i := range state.Parts {
-		state.Parts[i].totals = slices.Clone(state.Parts[i].totals)
-	}
+	state.copyTotals()
 	c.paused = &state
+}
+
+func (c *Record) copyTotals() {
+	for i := range c.Parts {
+		c.Parts[i].totals = slices.Clone(c.Parts[i].totals)
+	}
 }
 
 // Turn consists of a user's message, the reply, and all further events until the user writes again.

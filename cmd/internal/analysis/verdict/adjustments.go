@@ -20,10 +20,9 @@ const (
 func (k *kpi) plainValue(list ...*period) float64 {
 	var numerator, denominator float64
 	for _, p := range list {
-		for i := range p.samples {
-			x, y := k.of(&p.samples[i])
-			numerator += x
-			denominator += y
+		for _, t := range p.termsOf(k) {
+			numerator += t.numerator
+			denominator += t.denominator
 		}
 	}
 	return numerator / denominator

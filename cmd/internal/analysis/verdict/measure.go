@@ -27,16 +27,33 @@ type measurement struct {
 	n        float64 // effective sample size
 }
 
+// terms holds the numerator and the denominator that a sample adds to a KPI.
+type terms struct{ numerator, denominator float64 }
+
+// termsOf returns the unweighted terms of each sample. Reading them from the records takes most of a comparison's time, so the period
+// keeps them until it is asked for another KPI.
+func (p *period) termsOf(k *kpi) []terms {
+	if p.termsKPI == k {
+		return p.terms
+	}
+	p.termsKPI = k
+	p.terms = slices.Grow(p.terms[:0], len(p.samples))
+	for i := range p.samples {
+		numerator, denominator := k.of(&p.samples[i])
+		p.terms = append(p.terms, terms{numerator, denominator})
+	}
+	return p.terms
+}
+
 // measure returns the value of a KPI in a period. The predictions, which may be nil, give the
 // usual value for each stratum. Variation that they explain does not count as sampling error.
 func (k *kpi) measure(p *period, predictions []float64) measurement {
 	type sums struct{ numerator, denominator, predicted float64 }
 	users := make([]sums, p.clusters)
 	var all sums
-	for i := range p.samples {
+	for i, t := range p.termsOf(k) {
 		s := &p.samples[i]
-		x, y := k.of(s)
-		x, y = x*s.weight, y*s.weight
+		x, y := t.numerator*s.weight, t.denominator*s.weight
 		predicted := 0.0
 		if predictions != nil {
 			predicted = y * predictions[s.stratum]
@@ -129,17 +146,20 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 	old, now := make([]float64, n), make([]float64, n)                 // denominators without the nested strata
 	var sum, total, totalNow float64
 	for _, period := range p.all() {
-		for i := range period.samples {
+		for i, t := range period.termsOf(k) {
 			s := &period.samples[i]
-			x, y := k.of(s)
-			if x, y = x*s.weight, y*s.weight; period == p.new {
-				now[s.stratum], totalNow = now[s.stratum]+y, totalNow+y
+			x, y := t.numerator*s.weight, t.denominator*s.weight
+			if period == p.new {
+				now[s.stratum] += y
+				totalNow += y
 				continue
 			}
-			sum, total = sum+x, total+y
+			sum += x
+			total += y
 			old[s.stratum] += y
 			for j, last := s.stratum, -1; j != last; j, last = st.parent[j], j {
-				numerators[j], denominators[j] = numerators[j]+x, denominators[j]+y
+				numerators[j] += x
+				denominators[j] += y
 			}
 		}
 	}

@@ -60,6 +60,9 @@ type period struct {
 	blank    bool    // no bot had any chats
 	samples  []sample
 	clusters int
+
+	terms    []terms // see termsOf
+	termsKPI *kpi
 }
 
 // periods holds both sides of a comparison. The baseline is ordered from the newest to the oldest.
