@@ -197,6 +197,9 @@ func axisTicks(u collectors.Unit, lowest, highest float64) []float64 {
 			break
 		}
 	}
+	if u == collectors.UnitScore { // A larger step would lead beyond the ends of the scale from 1 to 5.
+		step = min(step, 1)
+	}
 	const roundingError = 1e-9 // must not add a tick
 	first, last := math.Floor(lowest/step+roundingError), math.Ceil(highest/step-roundingError)
 	if first == last && first > 0 { // Extend the axis downward, because a rate cannot exceed 100%.

@@ -168,6 +168,26 @@ func TestAxisEnclosesAllValues(t *testing.T) {
 	})
 }
 
+func TestAxisDoesNotPassTheTopOfTheScale(t *testing.T) {
+	for name, c := range map[string]struct {
+		unit        collectors.Unit
+		bottom, top int // in hundredths
+	}{
+		"CSAT score":       {collectors.UnitScore, 100, 500},
+		"evaluation score": {collectors.UnitScore, 0, 100},
+		"rate":             {collectors.UnitRatio, 0, 100},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for lowest := c.bottom; lowest <= c.top; lowest++ {
+				for highest := lowest; highest <= c.top; highest++ {
+					ticks := axisTicks(c.unit, float64(lowest)/100, float64(highest)/100)
+					require.LessOrEqual(t, 100*ticks[len(ticks)-1], float64(c.top)+1e-6, "values from %d to %d hundredths", lowest, highest)
+				}
+			}
+		})
+	}
+}
+
 func TestLongTableKeepsTheLargestValueOfEachColumnVisible(t *testing.T) {
 	table := Table{Columns: []TableColumn{{Name: "Agent", IsText: true}, {Name: "Views"}, {Name: "Thumbs down"}}}
 	for i := range 12 {
