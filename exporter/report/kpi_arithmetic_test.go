@@ -281,7 +281,7 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 		"Money saved": {
 			{"Net savings in EUR", "2000.00", "1750.00", "+14%"},                          // chats × 4 EUR - cost: 800 × 4 - 1200 now, 500 × 4 - 250 before
 			{"LLM cost of a chat without repeat contact in EUR", "1.50", "0.50", "+200%"}, // 1200 / 800 now, 250 / 500 before
-			{"LLM cost of a chat without repeat contact in USD", "0.04", "0.08", "-50%"},  // 30 / 800 now, 40 / 500 before
+			{"LLM cost of a chat without repeat contact in USD", "0.04", "0.08", "-53%"},  // 30 / 800 now, 40 / 500 before
 			{"LLM cost in USD (not subtracted)", "30.00", "40.00", "-25%"},                // shop + bank: 20 + 10 now, 10 + 30 before
 			{"Unpriced LLM calls", "7", "5", "+40%"},                                      // shop + bank: 3 + 4 now, 1 + 4 before
 		},

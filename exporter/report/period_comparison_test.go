@@ -122,8 +122,7 @@ func TestCoverageStartsAtFirstEventTime(t *testing.T) {
 	require.Equal(t, "The report has no comparison with the previous period, because there are no events before 9 November 2026, 12:00.", makeReport(t, late, "2026-11-09", "2026-11-15", "UTC").comparisonNote())
 }
 
-// The change must match the difference between the two rounded numbers that the reader sees.
-func TestChangeIsComputedFromDisplayedValues(t *testing.T) {
+func TestPointsMatchTheDisplayedValuesAndPercentagesAreExact(t *testing.T) {
 	for _, c := range []struct {
 		unit            collectors.Unit
 		value, previous float64
@@ -132,8 +131,10 @@ func TestChangeIsComputedFromDisplayedValues(t *testing.T) {
 		{collectors.UnitRatio, 0.1215, 0.11549, "+0.7\u202fpp"},
 		{collectors.UnitRatio, 0.12449, 0.12351, "±0.0\u202fpp"},
 		{collectors.UnitScore, 4.054, 3.966, "+0.08"},
-		{collectors.UnitMoney, 0.034, 0.011, "+200%"},
-		{collectors.UnitSeconds, 1.44, 1.36, "±0%"},
+		{collectors.UnitMoney, 0.034, 0.011, "+209%"},
+		{collectors.UnitMoney, 0.0249, 0.0101, "+147%"},
+		{collectors.UnitSeconds, 1.44, 1.36, "+6%"},
+		{collectors.UnitSeconds, 1.44, 0.01, ""}, // the previous value is shown as 0s
 		{collectors.UnitCount, 3, 2, "+50%"},
 		{collectors.UnitCount, 3, 0, ""},
 		{collectors.UnitCount, 3, math.NaN(), ""},

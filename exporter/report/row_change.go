@@ -17,8 +17,8 @@ type difference struct {
 }
 
 // difference returns the change from the row's previous value. It is in percentage points for ratios, in points for
-// scores, and in percent otherwise. It is computed from the rounded values, so that it matches the numbers that the
-// reader sees.
+// scores, and in percent otherwise. Points are computed from the rounded values, so that they match the numbers that the
+// reader sees. Percentages are not, because a division magnifies the rounding error of a small value.
 func (r *Row) difference() difference {
 	previous := roundAsShown(r.Unit, r.Previous)
 	d := difference{amount: roundAsShown(r.Unit, r.Value) - previous}
@@ -28,7 +28,10 @@ func (r *Row) difference() difference {
 	case collectors.UnitScore:
 		d.digits = 2
 	default:
-		d = difference{100 * d.amount / math.Abs(previous), 0, "%"}
+		if previous == 0 {
+			return difference{amount: math.NaN()}
+		}
+		d = difference{100 * (r.Value - r.Previous) / math.Abs(r.Previous), 0, "%"}
 	}
 	if !isKnown(d.amount) {
 		return difference{amount: math.NaN()}
@@ -85,7 +88,7 @@ func (r *Report) conventionsNote(ofFormat ...string) string {
 	sentences := []string{fmt.Sprintf("Dates and times are in the %s time zone.", r.Period.From.Location())}
 	sentences = append(sentences, ofFormat...)
 	if r.isCompared() {
-		sentences = append(sentences, `"pp" means percentage points.`)
+		sentences = append(sentences, `"pp" means percentage points. Changes in percent are calculated before rounding.`)
 	}
 	return strings.Join(sentences, " ")
 }
