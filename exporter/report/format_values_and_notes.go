@@ -86,6 +86,9 @@ const maxListItems = 10
 func (s TimeRange) displayName() string {
 	const day = "2 January 2006"
 	from, to := s.From, s.To
+	if !s.wholeDays() && daysBetween(from, to) == 0 {
+		return from.Format(day+", 15:04") + " to " + to.Format("15:04")
+	}
 	if !s.wholeDays() {
 		return from.Format(day+", 15:04") + " to " + to.Format(day+", 15:04")
 	}

@@ -13,10 +13,11 @@ const heatmapShades = 5
 
 // heatmap is the input of the template "heatmap".
 type heatmap struct {
-	BusiestHour, BusiestDay, Peak string
-	Hours                         []string
-	Days                          []heatmapRow
-	AllDays                       []heatmapCell // by hour
+	BusiestHour      string
+	BusiestDay, Peak string // empty if only one weekday has data
+	Hours            []string
+	Days             []heatmapRow
+	AllDays          []heatmapCell // by hour
 }
 
 type heatmapRow struct {
@@ -48,10 +49,10 @@ func newHeatmap(w *weeklyTraffic) *heatmap {
 	busiestHour, inHour := w.busiestHour()
 	busiestDay, onDay := busiest(7, w.ofDay)
 	hourOfWeek, peak := busiest(7*24, func(i int) average { return w.at(i/24, i%24) })
-	h := &heatmap{
-		BusiestHour: describe(hourName(busiestHour), inHour),
-		BusiestDay:  describe(dayName(busiestDay), onDay),
-		Peak:        describe(dayName(hourOfWeek/24)+", "+hourName(hourOfWeek%24), peak),
+	h := &heatmap{BusiestHour: describe(hourName(busiestHour), inHour)}
+	if w.weekdaysWithData() > 1 {
+		h.BusiestDay = describe(dayName(busiestDay), onDay)
+		h.Peak = describe(dayName(hourOfWeek/24)+", "+hourName(hourOfWeek%24), peak)
 	}
 	for hour := range 24 {
 		h.Hours = append(h.Hours, fmt.Sprintf("%02d", hour))

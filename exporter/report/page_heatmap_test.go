@@ -73,3 +73,12 @@ func TestHighlightsNameTheBusiestHourOnAverage(t *testing.T) {
 	h := newPageBuilder(l.report(t, charted), nil).busiestHour()
 	require.Equal(t, []string{"10:00", "6 messages"}, []string{h.Item, h.Value})
 }
+
+func TestReportOfOneDayDoesNotCompareWeekdays(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "shop", "a")
+	page := render(t, l.report(t, charted).HTML)
+	assert.Contains(t, page, "The busiest hour of the day is <b>09:00 to 10:00 (2 messages)</b>.")
+	assert.Contains(t, page, `abbr="Monday"`)
+	assert.NotRegexp(t, `busiest weekday|The peak|abbr="Tuesday"|<tfoot>`, page)
+}

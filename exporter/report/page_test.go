@@ -53,6 +53,15 @@ func TestPresetsSelectTheirPeriodsAndKeepTheFilters(t *testing.T) {
 	}, got)
 }
 
+func TestHeadingNamesEachDateOnce(t *testing.T) {
+	for from, want := range map[string]string{
+		"today":            "16 December 2026, 00:00 to 10:00",
+		"2026-12-15 10:00": "15 December 2026, 10:00 to 16 December 2026, 10:00",
+	} {
+		assert.Equal(t, want, periodOf(t, from, "", pageNow).displayName())
+	}
+}
+
 func TestFormKeepsTheSelection(t *testing.T) {
 	for name, c := range map[string]struct {
 		controls Controls

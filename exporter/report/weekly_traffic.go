@@ -91,6 +91,16 @@ func (w *weeklyTraffic) ofDay(day int) average {
 	return sum
 }
 
+// weekdaysWithData returns how many different weekdays have data.
+func (w *weeklyTraffic) weekdaysWithData() (n int) {
+	for day := range w.messages {
+		if isKnown(w.ofDay(day).messages) {
+			n++
+		}
+	}
+	return n
+}
+
 // ofHour returns the average for an hour of the day, on all weekdays.
 func (w *weeklyTraffic) ofHour(hour int) average {
 	var messages, occurrences float64
