@@ -43,6 +43,17 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 		}`)
 	}, nil)
 
+	for _, width := range []int64{390, 1300} {
+		b.do(chromedp.EmulateViewport(width, 900))
+		gap := eval[float64](b, `{
+			const chart = document.querySelector(".module .chart[id]");
+			chart.scrollIntoView();
+			const heading = chart.closest(".module").querySelector("h2");
+			heading.getBoundingClientRect().top - document.querySelector(".modules").getBoundingClientRect().bottom;
+		}`)
+		assert.Positive(t, gap, "pixels between the navigation bar and the heading above a chart at a width of %d", width)
+	}
+
 	shell := exec.Command("sh", "-c", why)
 	shell.Env = append(os.Environ(), "PATH="+filepath.Dir(program))
 	pasted := proctest.Start(t, shell)
