@@ -144,7 +144,8 @@ var outcomeTable = breakdown("Chat outcomes",
 	column("Chats", countOf(All(ChatsOutcome))).
 	withShareOf(Share{Heading: "Share of engaged chats", Except: session.Unengaged.String()}).
 	naming(map[string]string{session.Contained.String(): "answered"}).
-	remark("The containment rate is the sum of the shares of answered, resolved and transferred chats.")
+	remark("Chats count here when they close, so the total can differ from the number of chats that started in the period. " +
+		"The containment rate is the sum of the shares of answered, resolved and transferred chats.")
 
 func newChats(d deps) *Module {
 	started := metric.NewCounterVec1[session.Initiator](ChatsStarted, d.pairs)

@@ -20,6 +20,7 @@ func TestOutcomeSharesAddUpToTheRates(t *testing.T) {
 	require.Positive(t, chats["unengaged"], "the test needs chats that the rates leave out")
 	assert.InDelta(t, findRow(t, r.Rows, "Containment rate").Value, shares["answered"]+shares["resolved"]+shares["transferred"], 1e-9)
 	assert.InDelta(t, findRow(t, r.Rows, "Abandonment rate").Value, shares["abandoned"], 1e-9)
+	assert.Contains(t, render(t, r.HTML), "so the total can differ from the number of chats that started in the period")
 	assert.Contains(t, render(t, r.CSV), `"Chat outcomes, Chats: contained"`, "the CSV keeps the name of the outcome")
 }
 
@@ -36,7 +37,7 @@ func TestFiguresThatSeemToContradictOthersAreExplained(t *testing.T) {
 		assert.NotEmpty(t, remarks[name], name)
 	}
 	for name, want := range map[string]bool{"Returning rate": true, "Containment rate": false, "Chats": false} {
-		assert.Equal(t, want, untested[name], "%s is marked as not tested", name)
+		assert.Equal(t, want, untested[name], "%s is marked with an unknown significance", name)
 	}
 }
 

@@ -198,8 +198,9 @@ func (b *pageBuilder) listTable(rows []Row) tableView {
 func (b *pageBuilder) notes() []string {
 	list := append([]string{b.conventionsNote()}, b.Report.notes()...)
 	if _, missing := b.comparisonGap(); !missing && b.compared {
-		list = append(list, `A change is marked "better" or "worse" only if it is statistically significant. Only rates and scores are `+
-			`tested, except those marked "not tested", such as rates of users, whose periods share many of the same people.`)
+		list = append(list, `A change is marked "better" or "worse" only if it is statistically significant, which is checked `+
+			`for rates and scores. "Significance unknown" means that the report cannot tell whether a change is due to chance, for `+
+			`example because both periods have many of the same users.`)
 	}
 	if len(b.ChartSpans) > 1 {
 		list = append(list, fmt.Sprintf("Each bar or point in a chart represents one %s. Bars start at 0, whereas the axis of a line "+
