@@ -76,15 +76,40 @@ func (r *Report) isEmptyModule(title string) bool {
 	return slices.ContainsFunc(r.emptyModules, func(m emptyModule) bool { return m.Title == title })
 }
 
-// omitsMainKPI reports whether the summary leaves out a main KPI, because its module is empty. A count such as 0 chats stays,
-// unless the input cannot support it.
+// hasNoValues reports whether a KPI has rows, but no value in either period.
+func hasNoValues(rows []Row) bool {
+	hasValue := func(row Row) bool { return isKnown(row.Value) || isKnown(row.Previous) }
+	return len(rows) > 0 && !slices.ContainsFunc(rows, hasValue)
+}
+
+// omissionNotes returns the sentences that a module's section has in place of the KPIs without values. Each element of kpis
+// holds the rows of one KPI.
+func omissionNotes(kpis [][]Row) (notes []string) {
+	var names []string
+	for _, rows := range kpis {
+		switch {
+		case !hasNoValues(rows):
+		case rows[0].unknown():
+			notes = append(notes, rows[0].KPI+": "+rows[0].description)
+		default:
+			names = append(names, rows[0].KPI)
+		}
+	}
+	if names != nil {
+		notes = append(notes, "No data in this period: "+strings.Join(names, ", ")+".")
+	}
+	return notes
+}
+
+// omitsMainKPI reports whether the summary leaves out a main KPI, because it has no values or its module is empty. A count such
+// as 0 chats stays, unless the input cannot support it.
 func (r *Report) omitsMainKPI(k *collectors.KPI) bool {
 	for _, m := range r.emptyModules {
 		if slices.ContainsFunc(m.KPIs, func(other collectors.KPI) bool { return other.Name == k.Name }) {
 			return k.Unit != collectors.UnitCount || m.missing != nil
 		}
 	}
-	return false
+	return hasNoValues(rowsOfKPI(r.rowsByKPI(), k.Name))
 }
 
 // missingData returns the section of the summary page that lists the modules without data.

@@ -29,6 +29,37 @@ func TestFirstReportHasNoEmptyColumnsOrSections(t *testing.T) {
 	assert.Contains(t, render(t, r.CSV), "Handover,Chats without requests,count,6,\r\n")
 }
 
+func TestFirstReportNamesKPIsWithoutValuesInsteadOfShowingDashes(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "shop", "a", event.Event{Kind: event.MessageBot, Segment: "vip"})
+	for name, c := range map[string]struct {
+		configure func(*Events, *Options)
+		note      string
+	}{
+		"chat log":    {charted, "Fallback rate: Unknown, because the input has no fallbacks."},
+		"closed chat": {fromStream, "No data in this period: Outreach reply rate."},
+		"open chat": {
+			func(e *Events, o *Options) {
+				fromStream(e, o)
+				e.Finish = nil
+			},
+			"No data in this period: Average chat duration, User messages per chat, Containment rate,",
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := l.report(t, func(e *Events, o *Options) {
+				c.configure(e, o)
+				o.Value = ChatValue{}
+			})
+			for _, text := range []string{render(t, r.Table), render(t, r.HTML)} {
+				assert.Contains(t, text, c.note)
+				assert.NotContains(t, text, None)
+			}
+			assert.Contains(t, render(t, r.CSV), "Chats,Reply rate of outreach,ratio,,\r\n")
+		})
+	}
+}
+
 func TestSectionStaysIfAnythingWasCounted(t *testing.T) {
 	for name, c := range map[string]struct {
 		module string

@@ -58,8 +58,10 @@ func (b *pageBuilder) overview() *overview {
 }
 
 // rowsOf returns the rows of the KPI with the given name.
-func (b *pageBuilder) rowsOf(name string) []Row {
-	for _, rows := range b.kpis {
+func (b *pageBuilder) rowsOf(name string) []Row { return rowsOfKPI(b.kpis, name) }
+
+func rowsOfKPI(kpis [][]Row, name string) []Row {
+	for _, rows := range kpis {
 		if rows[0].isOf(name) {
 			return rows
 		}

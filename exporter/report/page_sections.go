@@ -32,6 +32,7 @@ type section struct {
 	Stacked     bool // the chart is below the figures rather than next to them
 	Heatmap     *heatmap
 	Tables      []tableView
+	Omissions   []string // see omissionNotes
 	Definitions []definition
 }
 
@@ -78,7 +79,7 @@ func kpiAnchor(name string) string { return "kpi-" + anchor(name) }
 // sections returns a section for each module that has data.
 func (b *pageBuilder) sections() (list []section) {
 	for _, m := range b.catalog {
-		kpis := slices.DeleteFunc(slices.Clone(b.kpis), func(rows []Row) bool { return rows[0].Module != m.Title })
+		kpis := kpisOfModule(b.kpis, m.Title)
 		hasTable := slices.ContainsFunc(b.Tables, func(t Table) bool { return t.Module == m.Title })
 		if (len(kpis) > 0 || hasTable) && !b.isEmptyModule(m.Title) {
 			list = append(list, b.section(m.Title, kpis))
@@ -88,13 +89,14 @@ func (b *pageBuilder) sections() (list []section) {
 }
 
 func (b *pageBuilder) section(module string, kpis [][]Row) section {
-	s := section{ID: anchor(module), Title: module, Compared: b.compared}
+	s := section{ID: anchor(module), Title: module, Compared: b.compared, Omissions: omissionNotes(kpis)}
 	for _, rows := range kpis {
 		first := &rows[0]
 		if first.description != "" && !first.unknown() {
 			s.Definitions = append(s.Definitions, definition{first.KPI, first.description})
 		}
 		switch {
+		case hasNoValues(rows):
 		case b.inHeatmap(first):
 			s.Heatmap = newHeatmap(b.traffic)
 		case first.Item == "":

@@ -74,10 +74,11 @@ func TestSegmentTableMatchesTheEvents(t *testing.T) {
 	require.Contains(t, render(t, r.JSON), `"kpi":"Segments, Containment rate: acme","unit":"ratio","value":0.5`)
 }
 
-func TestSegmentValuesThatTheInputLacksAreUnknown(t *testing.T) {
+func TestSegmentColumnsThatTheInputLacksAreOmitted(t *testing.T) {
 	var l chatLog
 	l.segmentChats(logStart, "acme", 3, 0)
-	require.Equal(t, []string{segmentHeadings, "acme|3|100.0%|–|0.0%|3|–|–"}, tableLines(l.report(t, charted), "Segments"))
+	require.Equal(t, []string{"Segment|Chats|Containment rate|Abandonment rate|Engaged chats", "acme|3|100.0%|0.0%|3"},
+		tableLines(l.report(t, charted), "Segments"))
 }
 
 func TestBrokenSegmentComesFirstInEveryFormat(t *testing.T) {
@@ -98,7 +99,7 @@ func TestBrokenSegmentComesFirstInEveryFormat(t *testing.T) {
 			r := report(Options.Charted)
 			lines := tableLines(r, "Segments")
 			require.Len(t, lines, 1+min(tenants+2, maxTableRows))
-			require.Equal(t, "tenant-broken|40|35.0%|65.0%|0.0%|40|–|–", lines[1])
+			require.Equal(t, "tenant-broken|40|35.0%|65.0%|0.0%|40", lines[1])
 			page := render(t, r.HTML)
 			require.Regexp(t, `Worst segment</small> <a href="#segments">tenant-broken</a> <[^>]+>35.0% containment rate`, page)
 			require.Equal(t, 1, strings.Count(page, `<span class="change worse">`), "only the broken tenant's rate is marked")

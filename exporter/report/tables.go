@@ -164,6 +164,7 @@ func (m *builder) grid(b *collectors.Breakdown, firstKPI int, groups [][]string)
 			}
 		}
 	}
+	g.rows = slices.DeleteFunc(g.rows, func(r gridRow) bool { return !slices.ContainsFunc(r.values, isKnown) })
 	if b.Columns[0].KPI.FreeForm() {
 		g.rows = slices.DeleteFunc(g.rows, func(r gridRow) bool { return !r.hasData() })
 	}
@@ -217,6 +218,7 @@ func (g *grid) table(module string) Table {
 	case collectors.LargestFirst:
 		sortByColumn(g.rows, 0)
 	}
+	g.dropEmptyColumns() // The outliers keep their positions, because the columns up to their rate have values.
 	for _, d := range g.Dimensions {
 		t.Columns = append(t.Columns, TableColumn{Name: d.Heading, IsText: true})
 	}
@@ -230,11 +232,32 @@ func (g *grid) table(module string) Table {
 			cells = append(cells, textCell(cmp.Or(g.ValueNames[value], name, None)))
 		}
 		for i, v := range row.values {
-			cells = append(cells, Cell{Text: FormatValue(g.columns[i].unit, v), Value: v})
+			text := FormatValue(g.columns[i].unit, v)
+			if g.columns[i].heading == g.Share.Heading && g.excludesFromShare(row) {
+				text = "excluded"
+			}
+			cells = append(cells, Cell{Text: text, Value: v})
 		}
 		t.Rows = append(t.Rows, cells)
 	}
 	return t
+}
+
+// dropEmptyColumns removes the columns in which no row has a value.
+func (g *grid) dropEmptyColumns() {
+	for column := len(g.columns) - 1; column >= 0; column-- {
+		if slices.ContainsFunc(g.rows, func(r gridRow) bool { return isKnown(r.values[column]) }) {
+			continue
+		}
+		g.columns = slices.Delete(g.columns, column, column+1)
+		for i := range g.rows {
+			g.rows[i].values = slices.Delete(g.rows[i].values, column, column+1)
+		}
+	}
+}
+
+func (g *grid) excludesFromShare(row gridRow) bool {
+	return g.Share.Except != "" && splitLabels(row.item, len(g.labels))[0] == g.Share.Except
 }
 
 // addShare inserts a column after the main column, with each row's share of the main column's total.
@@ -243,7 +266,7 @@ func (g *grid) addShare() {
 	total := 0.0
 	for i, row := range g.rows {
 		parts[i] = row.values[0]
-		if g.Share.Except != "" && splitLabels(row.item, len(g.labels))[0] == g.Share.Except {
+		if g.excludesFromShare(row) {
 			parts[i] = math.NaN()
 		}
 		total += zeroIfUnknown(parts[i])

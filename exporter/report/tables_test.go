@@ -55,10 +55,10 @@ func TestTablesMatchTheEvents(t *testing.T) {
 	r := makeCharted(t, twoDays(), Options{Period: parsePeriod(t, "2026-11-10", "2026-11-10")})
 	for title, want := range map[string][]string{
 		"Chat outcomes": {"Outcome|Chats|Share of engaged chats", "escalated|3|60.0%", "answered|2|40.0%", "abandoned|0|0.0%",
-			"resolved|0|0.0%", "transferred|0|0.0%", "unengaged|0|–"},
+			"resolved|0|0.0%", "transferred|0|0.0%", "unengaged|0|excluded"},
 		"CSAT distribution": {"Score|Votes|Share", "1|0|0.0%", "2|0|0.0%", "3|1|33.3%", "4|1|33.3%", "5|1|33.3%"},
-		"Models": {"Provider|Model|Calls|Errors|Error rate|Average latency|Input tokens|Output tokens|Cost EUR",
-			"p|m|5|0|0.0%|–|–|–|1.50"},
+		"Models": {"Provider|Model|Calls|Errors|Error rate|Cost EUR",
+			"p|m|5|0|0.0%|1.50"},
 		"Tools": nil,
 	} {
 		require.Equal(t, want, tableLines(r, title), title)
@@ -109,7 +109,7 @@ func TestLongTableKeepsTheLargestRowOfEachColumn(t *testing.T) {
 	r := l.report(t, charted)
 	lines := tableLines(r, "Agents and workflows")
 	require.Len(t, lines, 1+maxTableRows)
-	require.Equal(t, "rare|agent|1|0|1|–", lines[maxTableRows])
+	require.Equal(t, "rare|agent|1|0|1", lines[maxTableRows])
 	require.Contains(t, r.Tables[len(r.Tables)-1].Note, "shows 200 of 251 rows")
 	require.Equal(t, 251, strings.Count(render(t, r.CSV), "Agents and workflows, Views: "))
 }
@@ -117,7 +117,9 @@ func TestLongTableKeepsTheLargestRowOfEachColumn(t *testing.T) {
 func TestTablesOfAChatLogKeepUnknownValuesUnknown(t *testing.T) {
 	r := questionsAndAnswers().report(t, charted)
 	require.Len(t, r.Tables, 1, "only the outcomes are known")
-	require.Subset(t, tableLines(r, "Chat outcomes"), []string{"answered|6|100.0%", "escalated|–|–"})
+	lines := tableLines(r, "Chat outcomes")
+	require.Contains(t, lines, "answered|6|100.0%")
+	require.NotContains(t, strings.Join(lines, "\n"), "escalated")
 	require.Contains(t, render(t, r.CSV), "\"Chat outcomes, Chats: escalated\",count,,\r\n")
 }
 

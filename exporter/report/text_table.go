@@ -14,27 +14,14 @@ import (
 // Table writes the report as plain text for a terminal. It starts with the summary and the tables that
 // list the worst row first. Each module then has a section with its values and their descriptions.
 func (r *Report) Table(w io.Writer) error {
-	var lines, descriptions [][]string
-	module, compared := "", r.isCompared()
+	var lines [][]string
 	tables := slices.DeleteFunc(slices.Clone(r.Tables), func(t Table) bool { return !t.WorstFirst })
-	rows := slices.Concat(r.rowsByKPI()...)
-	for i := range rows {
-		row := &rows[i]
-		if row.rank >= maxListItems || r.isEmptyModule(row.Module) || row.Item != "" && r.inTable(row, tables) {
-			continue
-		}
-		if row.Module != module {
-			module = row.Module
-			lines, descriptions = append(lines, descriptions...), nil
-			lines = append(lines, nil, r.line(strings.ToUpper(module), r.By, compared, "value", "previous", "change"))
-		}
-		lines = append(lines, r.line("  "+truncateName(row.Name()), row.Group, compared,
-			FormatValue(row.Unit, row.Value), FormatValue(row.Unit, row.Previous), row.change()))
-		if row.description != "" {
-			descriptions = append(descriptions, []string{"  " + row.KPI + ": " + row.description})
+	kpis := r.rowsByKPI()
+	for _, m := range r.catalog {
+		if !r.isEmptyModule(m.Title) {
+			lines = append(lines, r.moduleLines(m.Title, kpisOfModule(kpis, m.Title), tables)...)
 		}
 	}
-	lines = append(lines, descriptions...)
 	out := bufio.NewWriter(w)
 	fmt.Fprintln(out, r.title())
 	conventions := r.conventionsNote(fmt.Sprintf("Long lists show only the %d largest items.", maxListItems))
@@ -54,6 +41,32 @@ func (r *Report) Table(w io.Writer) error {
 	}
 	align(out, lines, 1+len(r.By))
 	return out.Flush()
+}
+
+// moduleLines returns the section of a module, without the lists that the given tables show. It returns nil if nothing remains.
+func (r *Report) moduleLines(title string, kpis [][]Row, tables []Table) [][]string {
+	var values, notes [][]string
+	compared := r.isCompared()
+	rows := slices.Concat(slices.DeleteFunc(slices.Clone(kpis), hasNoValues)...)
+	for i := range rows {
+		row := &rows[i]
+		if row.rank >= maxListItems || row.Item != "" && r.inTable(row, tables) {
+			continue
+		}
+		values = append(values, r.line("  "+truncateName(row.Name()), row.Group, compared,
+			FormatValue(row.Unit, row.Value), FormatValue(row.Unit, row.Previous), row.change()))
+		if row.description != "" {
+			notes = append(notes, []string{"  " + row.KPI + ": " + row.description})
+		}
+	}
+	for _, note := range omissionNotes(kpis) {
+		notes = append(notes, []string{"  " + note})
+	}
+	if values == nil && notes == nil {
+		return nil
+	}
+	heading := r.line(strings.ToUpper(title), r.By, compared, "value", "previous", "change")
+	return slices.Concat([][]string{nil, heading}, values, notes)
 }
 
 // asTables returns all sections of the summary as tables, in the order of the text report.

@@ -201,6 +201,11 @@ func (r *Report) rowsByKPI() (list [][]Row) {
 	return list
 }
 
+// kpisOfModule returns the elements of a result of rowsByKPI that belong to the module with the given title.
+func kpisOfModule(kpis [][]Row, title string) [][]Row {
+	return slices.DeleteFunc(slices.Clone(kpis), func(rows []Row) bool { return rows[0].Module != title })
+}
+
 // joinWords joins a list as in "a, b and c".
 func joinWords(words []string, conjunction string) string {
 	last := len(words) - 1
