@@ -113,3 +113,26 @@ func TestBackupIncludesTheIntactDays(t *testing.T) {
 		require.ErrorContains(t, problems[i], days[day].Name())
 	}
 }
+
+func TestBackupSkipsAnUnreadableDay(t *testing.T) {
+	dir, _ := storageWithKey(t, 1)
+	days := recordDays(3, "shop")
+	saveDays(t, dir, days)
+	// Permissions would not stop root, whereas nobody can open a link to itself.
+	unreadable := storage.HistoryPath(dir, days[1].Label)
+	must(t, os.Remove(unreadable))
+	must(t, os.Symlink(unreadable, unreadable))
+
+	var problems []error
+	var archive bytes.Buffer
+	_, err := storage.Backup(dir, &archive, func(err error) { problems = append(problems, err) })
+	must(t, err)
+	require.Len(t, problems, 1)
+	require.ErrorIs(t, problems[0], storage.ErrSkippedDay)
+	require.ErrorContains(t, problems[0], unreadable)
+
+	target := t.TempDir()
+	_, err = storage.Restore(target, "backup.tar", &archive, func(err error) { t.Error(err) })
+	must(t, err)
+	require.Equal(t, contentsOf(t, []history.File{days[0], days[2]}), contentsOf(t, storedDays(t, target)))
+}
