@@ -159,6 +159,9 @@ func (m *builder) number(c cell, absent float64, missing *collectors.Signal) flo
 	switch {
 	case m.result.expired.isWrong(&m.query.KPIs[c.kpi], m.query.Spans[c.span], m.window):
 		return math.NaN()
+	case isRolling(&m.query.KPIs[c.kpi]) && m.result.windows.lacks(m.query.UserWindow, m.query.Spans[c.span]):
+		m.missingWindow = m.query.UserWindow
+		return math.NaN()
 	case missing != nil:
 		return m.result.file.withoutSignal(v, m.query.KPIs[c.kpi].Unit)
 	default:

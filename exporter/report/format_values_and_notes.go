@@ -195,6 +195,9 @@ func (r *Report) notes() (list []string) {
 	if note := r.userNote(); note != "" {
 		list = append(list, note)
 	}
+	if note := r.MissingWindowNote(); note != "" && r.showsRollingUsers() {
+		list = append(list, note)
+	}
 	reported, _ := r.comparisonGap()
 	for _, gap := range r.gaps {
 		if gap != reported {

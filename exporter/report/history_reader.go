@@ -32,6 +32,7 @@ type historyReader struct {
 
 type storedSeries struct {
 	value   *history.Value
+	window  string // the rolling window of a level; empty for any other series
 	isLevel bool
 }
 
@@ -77,6 +78,7 @@ func (r *historyReader) readFile(f history.File) bool {
 	}
 	r.advance(f.From)
 	r.findSeries(day.Series)
+	r.result.windows.add(f.Range, r.windows())
 	if overlaps {
 		r.dropOverlap(day)
 	}
@@ -113,12 +115,25 @@ func (r *historyReader) seriesNamed(name string) storedSeries {
 	}
 	metricName, labels := history.SplitSeries(name)
 	if f := r.byMetric[metricName]; f != nil && len(labels) == len(f.def.Labels) {
-		s = storedSeries{f.add(labels), history.IsLevel(f.def)}
+		s = storedSeries{value: f.add(labels), isLevel: history.IsLevel(f.def)}
+		if s.isLevel {
+			s.window = labels[slices.Index(f.def.LabelNames(), collectors.Window.Name)]
+		}
 	} else { // another release has recorded a metric that this release lacks
 		s.value = new(history.Value)
 	}
 	r.byName[name] = s
 	return s
+}
+
+// windows returns the rolling windows of the last file.
+func (r *historyReader) windows() (names []string) {
+	for _, s := range r.series {
+		if s.isLevel && !slices.Contains(names, s.window) {
+			names = append(names, s.window)
+		}
+	}
+	return names
 }
 
 // dropOverlap removes the steps of a day that the file before it has already counted.

@@ -2,6 +2,7 @@ package report
 
 import (
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
@@ -83,4 +84,32 @@ func TestFirstDayInANewTimeZoneHasOnlyItsOwnUsers(t *testing.T) {
 	}
 	csv := render(t, reportFromRecorder(t, recorder, cfg, "2026-06-10", "2026-06-10").CSV)
 	require.Contains(t, csv, "Users,Unique users (in period),count,24,")
+}
+
+func TestReportExplainsARollingWindowThatWasNotRecorded(t *testing.T) {
+	cfg := collectors.Defaults()
+	set := collectors.New(cfg)
+	recorder := history.NewRecorder(set, time.UTC)
+	sendDaily(set, "shop", 1, 10)
+	other := collectors.Defaults()
+	other.Session.Windows = []time.Duration{48 * time.Hour}
+	sendDaily(recorder.Reconfigure(other), "shop", 11, 20)
+	sendDaily(recorder.Reconfigure(cfg), "shop", 21, 29)
+	const note = "users.windows did not include 7d"
+	for name, c := range map[string]struct {
+		from, to, users string
+		missing, shown  bool
+	}{
+		"before the changes":  {"2026-06-02", "2026-06-08", "10,", false, false},
+		"period":              {"2026-06-09", "2026-06-15", ",10", true, false},
+		"previous period":     {"2026-06-20", "2026-06-26", "10,", true, false},
+		"start at other time": {"2026-06-09 12:00", "2026-06-16 12:00", ",10", true, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := reportFromRecorder(t, recorder, cfg, c.from, c.to)
+			require.Equal(t, c.users, valueOf(t, r, "Unique users (last 7d)"))
+			require.Equal(t, c.missing, strings.Contains(r.MissingWindowNote(), note), "note for CSV and JSON")
+			require.Equal(t, c.shown, strings.Contains(render(t, r.HTML), note), "note on the page")
+		})
+	}
 }

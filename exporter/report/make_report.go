@@ -25,19 +25,20 @@ type Report struct {
 
 	Why WhyCommand // set by the caller of Make, if the page should suggest commands
 
-	catalog      []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
-	chartStep    Step
-	result       *Result
-	truncated    bool        // the period was shortened because the data ends early
-	gaps         []TimeRange // gaps in the data that left some rows without a previous value
-	value        ChatValue
-	recontact    time.Duration // see Options.RecontactWindow
-	filter       Pair
-	emptyModules []emptyModule
-	exportedRows []Row // the rows of CSV and JSON; see addModules
-	rounded      bool  // the period was rounded to the resolution of the source
-	bots         []string
-	perBot       []kpiByBot // data for the summary page; nil if the source does not provide it
+	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
+	chartStep     Step
+	result        *Result
+	truncated     bool        // the period was shortened because the data ends early
+	gaps          []TimeRange // gaps in the data that left some rows without a previous value
+	missingWindow string      // the rolling window that left some rows without a value, because the history lacks it
+	value         ChatValue
+	recontact     time.Duration // see Options.RecontactWindow
+	filter        Pair
+	emptyModules  []emptyModule
+	exportedRows  []Row // the rows of CSV and JSON; see addModules
+	rounded       bool  // the period was rounded to the resolution of the source
+	bots          []string
+	perBot        []kpiByBot // data for the summary page; nil if the source does not provide it
 }
 
 // Make builds a report of all modules that have KPIs, in catalog order. If the data ends before the

@@ -56,12 +56,17 @@ func onlyPeriodUsers(modules []*collectors.Module) []*collectors.Module {
 	return modules
 }
 
+// showsRollingUsers reports whether the text and HTML reports count users in a rolling window.
+func (r *Report) showsRollingUsers() bool {
+	return slices.ContainsFunc(r.Rows, func(row Row) bool { return row.rolling })
+}
+
 // userNote explains why the report cannot count the users of its period. It returns "" if it can.
 func (r *Report) userNote() string {
 	const rolling = "Unique users are counted in a rolling window at the end of the period, because "
 	retention := r.result.userRetention
 	switch {
-	case !slices.ContainsFunc(r.Rows, func(row Row) bool { return row.rolling }):
+	case !r.showsRollingUsers():
 		if retention == 0 || r.Period.since(r.result.Coverage[0].From).Length() <= retention {
 			return ""
 		}

@@ -103,13 +103,14 @@ type Result struct {
 	stalls          history.Stalls          // the times at which events were not counted, because the NATS clock had been ahead
 	userRetention   time.Duration           // how long inactive users are remembered; 0 if unknown
 	usersForgotten  time.Time               // when the exporter last forgot its users; zero if that is unknown
+	windows         recordedWindows         // nil unless the source is a History
 	firing          map[alertID][]TimeRange // when each of the Alerts fired
 	values          map[cell]float64
 }
 
 // ofSameInput returns a Result without values that describes the same input as a.
 func (a *Result) ofSameInput() *Result {
-	return &Result{Coverage: a.Coverage, Pairs: a.Pairs, file: a.file, expired: a.expired, fromHistory: a.fromHistory}
+	return &Result{Coverage: a.Coverage, Pairs: a.Pairs, file: a.file, expired: a.expired, fromHistory: a.fromHistory, windows: a.windows}
 }
 
 // NoDataError is the error that Make returns if the source has data, but none in the period.

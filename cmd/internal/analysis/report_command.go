@@ -108,7 +108,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 				return err
 			}
 			r.Why = flags.suggestWhy(&p)
-			for _, note := range []string{r.ShortenedPeriodNote(), r.HistoryNote()} {
+			for _, note := range []string{r.ShortenedPeriodNote(), r.HistoryNote(), r.MissingWindowNote()} {
 				if note != "" && (format == "csv" || format == "json") {
 					fmt.Fprintln(std.Err, "bot-exporter:", note)
 				}
