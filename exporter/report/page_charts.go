@@ -248,7 +248,7 @@ type sparkline struct{ Path, Tooltip string }
 // sparkline returns the sparkline of a row, or nil if there is nothing to draw.
 func (r *Report) sparkline(row *Row) *sparkline {
 	values, lowest, highest := r.chartValues(row)
-	if values == nil {
+	if values == nil || lowest == highest { // A short, flat line would look like the dash of a missing value.
 		return nil
 	}
 	var path strings.Builder

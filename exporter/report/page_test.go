@@ -250,3 +250,10 @@ func TestUsersWithoutValuesForEachStepGetNoChart(t *testing.T) {
 	require.Nil(t, r.chart(&users))
 	require.Nil(t, r.sparkline(&users))
 }
+
+func TestConstantValueGetsNoSparkline(t *testing.T) {
+	r := chartedReport(t, fixedSource{"Chats": {"": {4, 4, 2, 2}}}, "2026-12-13", "2026-12-14")
+	row := findRow(t, r.Rows, "Chats")
+	require.NotNil(t, r.chart(&row))
+	require.Nil(t, r.sparkline(&row))
+}
