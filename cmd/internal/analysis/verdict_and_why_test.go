@@ -4,6 +4,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -25,6 +26,7 @@ type scriptedChat struct {
 	latency, wait       time.Duration
 	requests, skipped   bool
 	more                [][2]string // the types and fields of further events
+	late                [][2]string // like more, but sent six hours later
 }
 
 func (c *scriptedChat) chance(p float64) bool { return c.rng.Float64() < p }
@@ -34,24 +36,43 @@ const scriptedRelease = "--from=2025-12-05T08:00:00Z"
 // releaseScript returns 600 chats from 08:00 to 16:00 on each of five days. The last day follows a release.
 func releaseScript(describe func(*scriptedChat)) *chatScript {
 	s, rng := &chatScript{}, rand.New(rand.NewPCG(9, 3))
+	type scripted struct {
+		at    time.Time
+		write func()
+	}
+	var events []scripted
 	for i := range 5 * 600 {
 		at, id := scriptStart.AddDate(0, 0, i/600).Add(8*time.Hour+time.Duration(i%600)*48*time.Second), fmt.Sprint("c", i)
 		c := scriptedChat{rng: rng, number: i, released: i >= 4*600, user: id, latency: time.Second}
 		if describe(&c); c.skipped {
 			continue
 		}
-		s.attributes = c.attributes
-		s.event(at, id, c.user, "message.user", c.fields)
+		add := func(at time.Time, kind, fields string) {
+			events = append(events, scripted{at, func() {
+				s.attributes = c.attributes
+				s.event(at, id, c.user, kind, fields)
+			}})
+		}
+		add(at, "message.user", c.fields)
 		at = at.Add(c.latency)
-		s.event(at, id, c.user, "message.bot", c.reply)
+		add(at, "message.bot", c.reply)
 		for _, e := range c.more {
-			s.event(at, id, c.user, e[0], e[1])
+			add(at, e[0], e[1])
+		}
+		for _, e := range c.late {
+			add(at.Add(6*time.Hour), e[0], e[1])
 		}
 		if c.requests {
-			s.event(at, id, c.user, "handover.requested", `,"via":"takeover"`)
+			add(at, "handover.requested", `,"via":"takeover"`)
 		}
 		if c.requests && c.wait > 0 {
-			s.event(at.Add(c.wait), id, c.user, "handover.accepted", "")
+			add(at.Add(c.wait), "handover.accepted", "")
+		}
+	}
+	slices.SortStableFunc(events, func(a, b scripted) int { return a.at.Compare(b.at) })
+	for _, e := range events {
+		if e.at.Before(scriptStart.AddDate(0, 0, 4).Add(16 * time.Hour)) {
+			e.write()
 		}
 	}
 	return s
@@ -105,6 +126,16 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 		}, exitWorse, `Missed handover rate +0.0% +(4[5-9]|5[0-5])`, "were never accepted"},
 		"handovers wait longer": {func(c *scriptedChat) {
 			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: 8 * time.Minute, true: 3 * time.Hour / 2}[c.released]
+		}, 0, "you can keep the release", ""},
+		"the service desk is always slow in the afternoon": {func(c *scriptedChat) {
+			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: time.Minute, true: 220 * time.Minute}[c.number%600 >= 375]
+		}, 0, "you can keep the release", ""},
+		"good ratings always come late": {func(c *scriptedChat) {
+			if c.chance(0.5) {
+				c.late = [][2]string{{"csat.submitted", `,"score":5`}}
+			} else {
+				c.more = [][2]string{{"csat.submitted", `,"score":3`}}
+			}
 		}, 0, "you can keep the release", ""},
 		"logged-out users fail": {func(c *scriptedChat) {
 			if billing(c) {

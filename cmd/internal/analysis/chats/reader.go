@@ -23,7 +23,7 @@ type Options struct {
 	Tallies []*collectors.Tally // the totals to keep
 	Itemize collectors.Quotient // the KPI for which Record.Cases lists each reply, call or rating
 	Turns   bool                // keep the attributes of each turn
-	Quiet   time.Duration       // the shortest pause that Record.AsOf knows; 0 for none
+	Quiet   time.Duration       // the shortest pause that AsOf knows; 0 for none
 	// Keep is how long a record waits for late events after its chat has ended. If it is 0, the record waits until Finish.
 	Keep time.Duration
 
@@ -55,7 +55,10 @@ type Reader struct {
 	closed []closedRecord     // oldest first
 	ids    map[DimensionValue]uint32
 	names  map[string]string
-	waits  []int64 // of the accepted handover requests
+
+	waits waits
+	// waitsByHour is indexed by the hour of the request, because a service desk may be closed or busy at the same time every day.
+	waitsByHour [24]waits
 }
 
 // closedRecord is a record whose chat has not been open since the given stream time.
@@ -73,6 +76,9 @@ func New(cfg collectors.Config, o Options) (*Reader, *collectors.Set) {
 	r.set.OnFact(r.observe)
 	return r, r.set
 }
+
+// Clock returns the current stream time.
+func (r *Reader) Clock() int64 { return r.set.Clock() }
 
 // Seen reports whether any event matched the Bot and Channel filters.
 func (r *Reader) Seen() bool { return len(r.Values) > 1 }
@@ -112,7 +118,7 @@ func (r *Reader) endChats(f *session.Fact, explicit bool) {
 			continue
 		}
 		delete(r.open, end.Session)
-		c.End, c.Ended = *end, true
+		c.End, c.Ended, c.endedAt = *end, true, f.Clock
 		c.copyTotals() // frees their spare capacity
 		r.enqueue(c, f.Clock)
 	}
@@ -120,6 +126,7 @@ func (r *Reader) endChats(f *session.Fact, explicit bool) {
 
 func (r *Reader) addEvent(f *session.Fact) {
 	c := r.recordFor(f)
+	r.notePause(c, f.Clock, f.Session != 0)
 	c.events++
 	if f.Session != 0 {
 		r.addActivity(c, f)
@@ -154,8 +161,6 @@ func (r *Reader) addActivity(c *Record, f *session.Fact) {
 	if !c.IsChat() {
 		r.open[f.Session] = c
 		c.End.Session, c.Start, c.Source = f.Session, f.At, r.Name(f.Source)
-	} else if r.Quiet > 0 && f.Clock-c.Last >= int64(r.Quiet) {
-		c.notePause()
 	}
 	c.Start, c.Last = min(c.Start, f.At), f.Clock
 	if end, ok := r.set.Provisional(f); ok {
@@ -167,7 +172,7 @@ func (r *Reader) addActivity(c *Record, f *session.Fact) {
 		c.Cause, c.Via = f.Cause, f.Via
 	}
 	if f.Accepted {
-		r.waits = append(r.waits, f.Wait)
+		r.addWait(f.At, f.Wait)
 	}
 	if f.Kind == event.MessageBot && c.ReplySource == "" {
 		c.ReplySource = r.Name(f.Source)
@@ -204,24 +209,12 @@ func (r *Reader) Finish() {
 	for len(r.closed) > 0 {
 		r.emitOldest()
 	}
-	undecidedSince := r.set.Clock() - int64(r.Patience())
 	for _, serial := range slices.SortedFunc(maps.Keys(r.open), cmp.Compare) {
 		c := r.open[serial]
 		delete(r.open, serial)
-		if c.Last > undecidedSince {
+		if c.End.Unanswered && r.isUndecided(c, r.Clock()) {
 			c.End.Unanswered = false
 		}
 		r.emit(c)
 	}
-}
-
-// Patience returns how long a chat that is still open must have been quiet before its handover request counts as missed. That
-// is twice as long as nearly all of the latest accepted requests have waited, and at least Options.Quiet.
-func (r *Reader) Patience() time.Duration {
-	const latest, quantile = 100, 0.95
-	waits := slices.Sorted(slices.Values(r.waits[max(0, len(r.waits)-latest):]))
-	if len(waits) == 0 {
-		return r.Quiet
-	}
-	return max(r.Quiet, 2*time.Duration(waits[int(quantile*float64(len(waits)))]))
 }

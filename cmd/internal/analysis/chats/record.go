@@ -43,38 +43,17 @@ type Record struct {
 	Turn  *Turn  // the latest turn; see Options.Turns
 
 	routing
-	paused *Record // the state at the start of the latest pause; see Options.Quiet
-	key    uint64  // hash of the bot, the channel and the chat ID
-	events uint32
-	queued uint32 // how often the record is in Reader.closed
+	earlier          *Record // the state at the start of the latest pause; see Options.Quiet
+	changed, endedAt int64   // stream times of the latest event, even if it came late, and of the chat's end
+	key              uint64  // hash of the bot, the channel and the chat ID
+	events           uint32
+	queued           uint32 // how often the record is in Reader.closed
 }
 
 // IsChat reports whether the record's events have opened a chat. An LLM call or a rating alone does not.
 func (c *Record) IsChat() bool { return c.End.Session != 0 }
 
 func (c *Record) isOpen() bool { return c.IsChat() && !c.Ended }
-
-// AsOf returns the record as it was when the chat last became quiet, up to the given time. It returns nil if the chat had not
-// been quiet by then. An earlier period can thus be judged like the latest period, whose chats may yet continue.
-func (c *Record) AsOf(at int64) *Record {
-	state := c
-	for state != nil && state.Last > at {
-		state = state.paused
-	}
-	if state != nil { // any event can reveal the segment
-		state.Segment, state.SegmentOfEvents = c.Segment, c.SegmentOfEvents
-	}
-	return state
-}
-
-// notePause keeps the current state for AsOf.
-func (c *Record) notePause() {
-	state := *c
-	state.End.Unanswered = false // the request can still be accepted
-	state.Parts = slices.Clone(c.Parts)
-	state.copyTotals()
-	c.paused = &state
-}
 
 func (c *Record) copyTotals() {
 	for i := range c.Parts {

@@ -173,10 +173,10 @@ func TestRecordShowsAMessengerChatAsItStoodAtAnEarlierPause(t *testing.T) {
 			Time: trafficStart.Add(step.after).UnixNano(), HasTime: true,
 		})
 	}
-	_, _, records := readRecords(events, Options{Quiet: 10 * time.Minute}, false)
+	reader, _, records := readRecords(events, Options{Quiet: 10 * time.Minute}, false)
 	require.Len(t, records, 1)
 	require.Zero(t, records[0].User, "a placeholder is an unknown user")
 	require.Equal(t, "contained", records[0].End.Outcome.String())
-	require.Equal(t, "abandoned", records[0].AsOf(trafficStart.Add(30*time.Minute).UnixNano()).End.Outcome.String())
-	require.Nil(t, records[0].AsOf(trafficStart.UnixNano()-1))
+	require.Equal(t, "abandoned", reader.AsOf(records[0], trafficStart.Add(30*time.Minute).UnixNano(), reader.Clock()).End.Outcome.String())
+	require.Nil(t, reader.AsOf(records[0], trafficStart.UnixNano()-1, reader.Clock()))
 }

@@ -55,7 +55,7 @@ func (c *Collector) Judge(since, end time.Time, t Tolerances) (*Result, error) {
 func (c *Collector) countUnfinished(p *period) (n int) {
 	for _, record := range c.startedBetween(p.From, p.To) {
 		isNew := c.New == "" || record.Parts[record.Owner].Side == chats.NewSide
-		if isNew && record.End.Started && c.Selects(record.Segment) && record.AsOf(p.To.UnixNano()) == nil {
+		if isNew && record.End.Started && c.Selects(record.Segment) && c.AsOf(record, p.To.UnixNano(), c.Clock()) == nil {
 			n++
 		}
 	}

@@ -130,13 +130,14 @@ func (c *Collector) unknownRelease() error {
 }
 
 // period returns the chats of one side that started and became quiet within the same hours as span, the given number of days
-// earlier. All periods therefore judge and omit unfinished chats in the same way.
+// earlier. All periods therefore judge and omit unfinished chats in the same way, and have had the same time to get late ratings.
 func (c *Collector) period(side chats.Side, span report.TimeRange, days int) *period {
 	p := &period{TimeRange: lookback.DaysEarlier(span, days), days: days}
 	p.weekend = weekendShare(p.From, p.To)
 	shared := map[attributes]*attributes{}
+	now := p.To.UnixNano() + max(c.Clock()-span.To.UnixNano(), int64(QuietTime))
 	for _, record := range c.startedBetween(p.From, p.To) {
-		if record = record.AsOf(p.To.UnixNano()); record == nil {
+		if record = c.AsOf(record, p.To.UnixNano(), now); record == nil {
 			continue
 		}
 		a := attributes{c.First(record, chats.Bot), c.First(record, chats.Channel), c.First(record, chats.Language), c.First(record, chats.Topic)}

@@ -3,6 +3,7 @@ package why
 import (
 	"cmp"
 	"encoding/binary"
+	"math"
 	"slices"
 	"sort"
 	"time"
@@ -122,7 +123,7 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 		}
 	}
 	if !until.IsZero() && q.idleTimeout > 0 {
-		record = record.AsOf(until.UnixNano())
+		record = c.AsOf(record, until.UnixNano(), math.MaxInt64)
 	}
 	if record == nil {
 		return
