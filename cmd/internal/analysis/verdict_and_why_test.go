@@ -124,9 +124,17 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 				c.wait = time.Duration(11+c.rng.IntN(4)) * time.Minute
 			}
 		}, exitWorse, `Missed handover rate +0.0% +(4[5-9]|5[0-5])`, "were never accepted"},
-		"handovers wait longer": {func(c *scriptedChat) {
+		"a fifth of the handovers are missed": {func(c *scriptedChat) {
+			if c.requests = c.chance(0.5); !c.released || c.number%5 > 0 {
+				c.wait = time.Minute
+			}
+		}, exitUndecided, "Missed handover rate got much worse", "were never accepted"},
+		"handovers wait a little longer": {func(c *scriptedChat) {
+			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: 8 * time.Minute, true: 12 * time.Minute}[c.released]
+		}, 0, `Missed handover rate \(25.0 pp\)(?s:.*)you can keep the release`, ""},
+		"handovers wait much longer": {func(c *scriptedChat) {
 			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: 8 * time.Minute, true: 3 * time.Hour / 2}[c.released]
-		}, 0, "you can keep the release", ""},
+		}, exitUndecided, `Missed handover rate \(25.0 pp\)(?s:.*)wait time got much worse`, "had a wait time of more than"},
 		"the service desk is always slow in the afternoon": {func(c *scriptedChat) {
 			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: time.Minute, true: 220 * time.Minute}[c.number%600 >= 375]
 		}, 0, "you can keep the release", ""},
@@ -182,6 +190,37 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 			c.fields = fmt.Sprintf(`,"segment":"customer %d"`, customer)
 			c.reply = choose(c.number/30%5 == 0 || c.released && customer == 7, `,"fallback":true`, "")
 		}, exitUndecided, `segment "customer 7" went from`, `segment "customer 7"`},
+		"a rare language breaks": {func(c *scriptedChat) {
+			isRare := c.number%30 == 7
+			c.fields = choose(isRare, `,"language":"de"`, `,"language":"en"`)
+			c.reply = choose(c.number/30%5 == 0 || c.released && isRare, `,"fallback":true`, "")
+		}, exitUndecided, `language "de" went from`, `language "de"`},
+		"a rare language has no chats": {func(c *scriptedChat) {
+			c.fields = choose(c.chance(0.1), `,"language":"de"`, `,"language":"en"`)
+			c.skipped = c.released && strings.Contains(c.fields, "de")
+		}, exitUndecided, `The language "de" has had no chats`, `Likely cause: language "de"`},
+		"a new language is harder": {func(c *scriptedChat) {
+			isNew := c.released && c.chance(0.5)
+			c.fields = choose(isNew, `,"language":"de"`, `,"language":"en"`)
+			c.reply = choose(c.chance(0.1) || isNew && c.chance(0.6), `,"fallback":true`, "")
+		}, exitUndecided, "Containment rate is worse, but the different traffic", ""},
+		"a new language does not excuse the old one": {func(c *scriptedChat) {
+			c.fields = choose(c.released && c.chance(0.5), `,"language":"de"`, `,"language":"en"`)
+			c.reply = choose(c.chance(0.1) || c.released && c.chance(0.3), `,"fallback":true`, "")
+		}, exitWorse, "Containment rate .* worse", "The problem is not limited"},
+		"an evaluator has a new label": {func(c *scriptedChat) {
+			c.more = [][2]string{{"evaluation.given", `,"evaluator":"judge","score":0.5,"label":` + choose(billing(c), `"made up"`, `"ok"`)}}
+		}, exitUndecided, "judge, made up changed greatly", topic},
+		"a new evaluator is added": {func(c *scriptedChat) {
+			c.more = [][2]string{{"evaluation.given", `,"evaluator":"judge","label":"ok"`}}
+			if c.released {
+				c.more = append(c.more, [2]string{"evaluation.given", `,"evaluator":"tone","label":"polite"`})
+			}
+		}, 0, "you can keep the release", ""},
+		"fallbacks stop and ratings rise": {func(c *scriptedChat) {
+			c.reply = choose(!c.released && c.chance(0.2), `,"fallback":true`, "")
+			c.more = [][2]string{{"csat.submitted", `,"score":` + choose(c.released, "5", "3")}}
+		}, 0, "you can keep the release", ""},
 		"one language has no chats": {func(c *scriptedChat) {
 			c.fields = choose(c.chance(0.5), `,"language":"de"`, `,"language":"en"`)
 			c.skipped = c.released && strings.Contains(c.fields, "de")
@@ -194,7 +233,7 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 			require.NoError(t, err)
 			require.Equal(t, c.code, code, out)
 			require.Regexp(t, c.finding, out)
-			if code == 0 {
+			if c.cause == "" {
 				return
 			}
 			_, suggested, _ := strings.Cut(out, " why '")

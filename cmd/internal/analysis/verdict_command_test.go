@@ -34,6 +34,7 @@ func TestPrintVerdictFormatsKPIsAndAdvice(t *testing.T) {
 KPI               Old    New    Change    Margin of error  Tolerance  Result
 Containment rate  90.0%  80.0%  -12.3 pp  ±4.5 pp          none       worse
 Time              1s     2.5s   +1.5s     ±2s              none       not significant
+Also checked, with their tolerances: Loss of a type of event (90%).
 Not measured: CSAT score.
 
 A change is significant if it is larger than its margin of error, and worse if it also exceeds its tolerance. "pp" means percentage points.
@@ -76,7 +77,7 @@ func TestVerdictAdviceFitsTheBotAndTheKPI(t *testing.T) {
 		Rejections:    []verdict.Rejection{{Kind: "message.bot", Reason: "invalid_value", Expected: 2, New: 480}},
 	}, "")
 	require.Contains(t, text, "Rejected message.bot events rose from 2 to 480 (reason: invalid_value).\n"+
-		"Rejected events have a tolerance of 2 times their earlier rate.\n\nVerdict: significantly more events")
+		"Rejected events have a tolerance of 2 times their earlier rate, and at least 0.002 per chat.\n\nVerdict: significantly more events")
 }
 
 func TestApprovalPointsOutAChangedEvaluationScore(t *testing.T) {

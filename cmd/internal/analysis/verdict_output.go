@@ -130,11 +130,23 @@ func printChanges(w io.Writer, c *verdict.Comparison) bool {
 		fmt.Fprintf(w, "%s\t%s\t%s\t%s%s\t±%s\t%s\t%s\n", printable(k.Name), report.FormatValue(k.Unit, k.Old), report.FormatValue(k.Unit, k.New),
 			sign, formatDifference(k.Unit, math.Abs(k.Difference)), formatDifference(k.Unit, k.Margin), tolerance, result)
 	}
+	fmt.Fprintln(w, describeFurtherChecks(c))
 	if len(c.NotMeasured) > 0 {
 		fmt.Fprintf(w, "Not measured: %s.\n", strings.Join(c.NotMeasured, ", "))
 	}
 	fmt.Fprintln(w)
 	return true
+}
+
+// describeFurtherChecks names the tolerances of the checks that are not in the table.
+func describeFurtherChecks(c *verdict.Comparison) string {
+	var checks []string
+	for i := range c.Passed {
+		k := &c.Passed[i]
+		checks = append(checks, fmt.Sprintf("%s (%s)", printable(k.Name), formatDifference(k.Unit, k.Tolerance)))
+	}
+	checks = append(checks, fmt.Sprintf("Loss of a type of event (%.0f%%)", 100*verdict.StoppedShare))
+	return "Also checked, with their tolerances: " + strings.Join(checks, ", ") + "."
 }
 
 func formatDifference(unit collectors.Unit, size float64) string {
@@ -196,7 +208,8 @@ func printNotes(w io.Writer, r *verdict.Result) {
 			strings.TrimSpace(e.Kind+" events"), e.Expected, e.New, e.Reason))
 	}
 	if r.HasRejections {
-		rejected = append(rejected, fmt.Sprintf("Rejected events have a tolerance of %d times their earlier rate.", rejections.Tolerance))
+		rejected = append(rejected, fmt.Sprintf("Rejected events have a tolerance of %d times their earlier rate, and at least %g per chat.",
+			rejections.Tolerance, rejections.MinRate))
 	}
 	printParagraph(w, rejected)
 	for _, doubt := range r.Doubts {

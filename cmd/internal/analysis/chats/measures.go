@@ -33,6 +33,8 @@ type Measure struct {
 	Once bool
 	// prefix and suffix surround the item in the name. They are empty if the tallies have no items.
 	prefix, suffix string
+	// separator is set if only the part of the item before it applies to the denominator.
+	separator string
 }
 
 // For returns the measure for one item, such as a currency.
@@ -47,10 +49,19 @@ func (m Measure) HasItems() bool { return m.prefix != "" && m.Item == "" }
 // ItemsOf returns the items for which a measure has data.
 func (r *Reader) ItemsOf(m Measure) []string {
 	items := r.Items(m.PerChat.Numerator)
-	if m.PerChat.Denominator.Item != nil {
+	if m.PerChat.Denominator.Item != nil && m.separator == "" {
 		items = r.Items(m.PerChat.Denominator)
 	}
 	return slices.DeleteFunc(items, func(item string) bool { return item == "" || item == metric.Other })
+}
+
+// Counters returns the counters of a measure's numerator and denominator.
+func (r *Reader) Counters(m Measure) (numerator, denominator Counter) {
+	whole := m.Item
+	if m.separator != "" {
+		whole, _, _ = strings.Cut(m.Item, m.separator)
+	}
+	return r.Counter(m.PerChat.Numerator, m.Item), r.Counter(m.PerChat.Denominator, whole)
 }
 
 // ItemIn returns the item for which m has the given name, ignoring the case of the other words.
@@ -111,7 +122,7 @@ var (
 	ChatsWithKind      = chatsWith("Chats with each kind of event", eventsByKind).itemized("Chats with ", " events")
 	ScoreByEvaluator   = KPINamed("Score by evaluator").itemized("Score by evaluator: ", "")
 	ChatsWithCustom    = chatsWith("Chats by custom event", customEvents).itemized("Chats by custom event: ", "").withoutDirection()
-	LabelShare         = share("Evaluations by label", labels.By(labelOf), labels).itemized("Evaluations by label: ", "").withoutDirection()
+	LabelShare         = labelShare()
 )
 
 var (
@@ -131,12 +142,19 @@ var (
 	customEvents = collectors.EventTally("custom_events", func(f *session.Fact) bool {
 		return f.Kind == event.Custom && f.Key != collectors.ReleaseEvent
 	}).By(func(f *session.Fact) string { return f.Key })
-	// An evaluation with a score is compared by that score instead.
-	labels = collectors.EventTally("labels", func(f *session.Fact) bool { return f.Kind == event.EvaluationGiven && !f.HasGrade })
 )
 
 func chatsThatEnded(o session.Outcome) *collectors.Tally {
 	return collectors.ChatTally(o.String()+"_chats", func(c *session.Chat) bool { return c.Outcome == o })
 }
 
-func labelOf(f *session.Fact) string { return f.Evaluator + ", " + f.Label }
+// labelShare returns the share of an evaluator's labels that have one value.
+func labelShare() Measure {
+	const separator = ", "
+	labels := collectors.EventTally("labels", func(f *session.Fact) bool { return f.Kind == event.EvaluationGiven && f.Label != "" })
+	byLabel := labels.By(func(f *session.Fact) string { return f.Evaluator + separator + f.Label })
+	byEvaluator := labels.By(func(f *session.Fact) string { return f.Evaluator })
+	m := share("Evaluations by label", byLabel, byEvaluator).itemized("Evaluations by label: ", "").withoutDirection()
+	m.separator = separator
+	return m
+}

@@ -13,9 +13,10 @@ import (
 const (
 	// Tolerance is the factor by which rejections may become more frequent without counting as a rise.
 	Tolerance = 2
+	// MinRate is the number of rejected events per unit of traffic that never matters.
+	MinRate = 0.002
 
-	minEvidence = 3     // standard errors by which a rise must exceed the tolerance
-	minRate     = 0.002 // rejected events per unit of traffic that never matter
+	minEvidence = 3 // standard errors by which a rise must exceed the tolerance
 )
 
 // Class is a type of fault.
@@ -56,7 +57,7 @@ func (c Counts) RisenSince(earlier ...Counts) (risen []Rise) {
 		// This compares two Poisson counts on the square root scale, where each has a variance of 1/4.
 		excess := math.Sqrt(c.ByClass[class]+0.375) - math.Sqrt(allowed*(old.ByClass[class]+0.375))
 		evidence := 2 * excess / math.Sqrt(1+allowed)
-		if evidence > minEvidence && c.rate(class) > minRate {
+		if evidence > minEvidence && c.rate(class) > MinRate {
 			risen = append(risen, Rise{class, growth * old.ByClass[class], c.ByClass[class]})
 		}
 	}

@@ -16,53 +16,66 @@ const (
 	unmatchedFactor = 5
 )
 
-// difference returns a sentence that says why the two sides are not comparable, or "" if they are.
-func (c *comparer) difference() string {
-	for _, d := range []struct {
-		chats.Dimension
-		of func(*sample) string
-	}{
-		{chats.Channel, func(s *sample) string { return s.channel }},
-		{chats.Language, func(s *sample) string { return s.language }},
-		{chats.Segment, func(s *sample) string { return c.Values[s.segment()].Name }},
-	} {
-		if c.mixDiffers(d.of) {
-			return fmt.Sprintf("The release and its baseline are not comparable, because they served different %ss.", d.Dimension)
-		}
-	}
-	if c.canary && c.shareAfterOldRelease() > 0.5 {
-		return "The releases are not comparable, because most chats of the new release started after the last chat of the old release. " +
-			"To compare with earlier days, use --from instead of --old and --new."
-	}
-	return ""
+// difference describes why the two sides are not comparable.
+type difference struct {
+	reason string
+	// hasCounterpart reports whether the other side has chats like the given one.
+	hasCounterpart func(*sample) bool
 }
 
-// mixDiffers reports whether the sides differ too much in an attribute. It ignores the chats without a value, because a release can
-// start to report the attribute. The mix of earlier days can be adjusted, as long as the baseline has such chats at all.
-func (c *comparer) mixDiffers(attribute func(*sample) string) bool {
-	counts, totals := c.countBy(attribute)
+// difference returns nil if the sides are comparable.
+func (p *periods) difference() *difference {
+	for _, d := range userDimensions {
+		if unmatched, differs := p.mixDiffers(d); differs {
+			return &difference{
+				fmt.Sprintf("The release and its baseline are not comparable, because they served different %ss.", d),
+				func(s *sample) bool { return !unmatched[s.value(d)] },
+			}
+		}
+	}
+	if old, now := p.chats(); !p.canary || min(old, now) < minUsers {
+		return nil
+	}
+	bothRanUntil := min(p.new.lastStart(), p.baseline[0].lastStart())
+	if max(p.new.shareAfter(bothRanUntil), p.baseline[0].shareAfter(bothRanUntil)) <= 0.5 {
+		return nil
+	}
+	return &difference{
+		"The releases are not comparable, because most chats of one release started after the last chat of the other. " +
+			"To compare with earlier days, use --from instead of --old and --new. To compare only the time in which both ran, set --to.",
+		func(s *sample) bool { return s.Start <= bothRanUntil },
+	}
+}
+
+// mixDiffers reports whether the sides differ too much in a dimension, and returns the values that have no counterpart in the
+// baseline. It ignores the chats without a value, because a release can start to report the dimension. The mix of earlier days can
+// be adjusted, as long as the baseline has such chats at all.
+func (p *periods) mixDiffers(d chats.Dimension) (unmatched map[string]bool, differs bool) {
+	counts, totals := p.countBy(d)
 	totals[0] -= counts[""][0]
 	totals[1] -= counts[""][1]
 	delete(counts, "")
 	if min(totals[0], totals[1]) < minUsers {
-		return false
+		return nil, false
 	}
-	var shifted, unmatched float64
-	for _, n := range counts {
+	unmatched = map[string]bool{}
+	var shiftedShare, unmatchedShare float64
+	for value, n := range counts {
 		old, now := n[0]/totals[0], n[1]/totals[1]
 		if now < old || !isShift(n, totals) {
 			continue
 		}
-		shifted += now - old
+		shiftedShare += now - old
 		if now > unmatchedFactor*old {
-			unmatched += now
+			unmatched[value] = true
+			unmatchedShare += now
 		}
 	}
-	return unmatched >= maxUnmatchedShare || c.canary && shifted >= maxCanaryShift
+	return unmatched, unmatchedShare >= maxUnmatchedShare || p.canary && shiftedShare >= maxCanaryShift
 }
 
-// countBy returns the numbers of chats in the baseline and in the new period, for each value of an attribute and in total.
-func (p *periods) countBy(attribute func(*sample) string) (counts map[string][2]float64, totals [2]float64) {
+// countBy returns the numbers of chats in the baseline and in the new period, for each value of a dimension and in total.
+func (p *periods) countBy(d chats.Dimension) (counts map[string][2]float64, totals [2]float64) {
 	counts = map[string][2]float64{}
 	for _, period := range p.all() {
 		side := int(oneIf(period == p.new))
@@ -70,7 +83,7 @@ func (p *periods) countBy(attribute func(*sample) string) (counts map[string][2]
 			if !period.samples[i].owns {
 				continue
 			}
-			value := attribute(&period.samples[i])
+			value := period.samples[i].value(d)
 			n := counts[value]
 			n[side]++
 			counts[value] = n
@@ -86,14 +99,13 @@ func isShift(n, totals [2]float64) bool {
 	return math.Abs(n[1]/totals[1]-n[0]/totals[0]) >= 4*math.Sqrt(pooled*(1-pooled)*(1/totals[0]+1/totals[1]))
 }
 
-func (c *comparer) shareAfterOldRelease() float64 {
-	old := c.baseline[0].samples
-	if min(c.Comparison.Old, c.Comparison.New) < minUsers {
-		return 0
-	}
+func (p *period) lastStart() int64 { return p.samples[len(p.samples)-1].Start }
+
+// shareAfter returns the share of the samples that started after the given time.
+func (p *period) shareAfter(at int64) float64 {
 	var later float64
-	for i := range c.new.samples {
-		later += oneIf(c.new.samples[i].Start > old[len(old)-1].Start)
+	for i := range p.samples {
+		later += oneIf(p.samples[i].Start > at)
 	}
-	return later / float64(len(c.new.samples))
+	return later / float64(len(p.samples))
 }

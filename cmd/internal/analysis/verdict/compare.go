@@ -8,9 +8,6 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
-	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 const (
@@ -24,8 +21,6 @@ const (
 	minUsers         = 50   // users needed on each side to approve a release
 	// minBaselineDays is the number of typical days that show how much a KPI varies between days.
 	minBaselineDays = 4
-	// maxSilentChats is how many chats the baseline may have in the time since the bot's last chat.
-	maxSilentChats = 100
 )
 
 // comparer compares one group of chats, which is either one bot or all bots together.
@@ -34,9 +29,9 @@ type comparer struct {
 	*periods
 	Comparison
 	strata          strata
-	previousRelease time.Time // zero if unknown
-	pooled          bool      // the group has several bots
-	incomparable    bool      // the sides served different traffic
+	previousRelease time.Time   // zero if unknown
+	pooled          bool        // the group has several bots
+	differs         *difference // nil if the sides served comparable traffic
 }
 
 // test is the outcome of comparing one KPI.
@@ -55,12 +50,13 @@ func (k *kpi) badDirection() float64 { return 1 - 2*oneIf(k.LowIsBad) }
 func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	c.Comparison = Comparison{KPIs: []Change{}, NotMeasured: []string{}, Doubts: []string{}}
 	c.Comparison.Old, c.Comparison.New = c.chats()
-	if reason := c.difference(); reason != "" && !c.pooled {
-		c.incomparable = true
-		c.doubt("", "%s", reason)
+	c.differs = c.difference()
+	incomparable := c.differs != nil && !c.pooled
+	if incomparable {
+		c.doubt("", "%s", c.differs.reason)
 	}
 	// Two versions that run side by side should see the same traffic, so a difference in their mix is normally their own doing.
-	c.strata = stratify(c.periods, c.rate(containment, 0), !c.canary || c.incomparable)
+	c.strata = stratify(c.periods, c.rate(containment, 0), !c.canary || incomparable)
 	c.ChatsNeeded = max(minUsers, c.Comparison.New)
 	kpis := c.kpis(t)
 	// Guards have tolerances so wide that chance rarely exceeds them, so they need no share of their own.
@@ -84,7 +80,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	c.checkLatestReplies()
 	isWorse := slices.ContainsFunc(c.KPIs, func(k Change) bool { return k.Assessment == Worse })
 	if !isWorse && !c.pooled {
-		c.compareSegments(t, budget)
+		c.compareGroups(t, budget)
 	}
 	switch {
 	case isWorse:
@@ -129,6 +125,10 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
 				"and segments is taken into account. Check whether the release changed that mix.", k.Name)
 		}
 	}
+	if t.Assessment == Worse && c.differs != nil && !c.isWorseForSameTraffic(k, alpha) {
+		t.Assessment = Changed
+		c.doubt("", "%s is worse, but the different traffic may be the reason.", k.Name)
+	}
 	c.record(k, &t)
 	if !k.guard {
 		c.explainAdjustments(k, &t)
@@ -136,21 +136,42 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
 	return t, true
 }
 
+// isWorseForSameTraffic reports whether a KPI is also worse in the chats that have a counterpart on the other side.
+func (c *comparer) isWorseForSameTraffic(k *kpi, alpha float64) bool {
+	same := c.only(c.differs.hasCounterpart)
+	if same == nil {
+		return false
+	}
+	t, ok := c.within(same).testKPI(k, nil, 0, alpha)
+	return ok && t.Assessment == Worse
+}
+
+// record lists the outcome of a test, and raises a doubt if the test does not rule out harm.
 func (c *comparer) record(k *kpi, t *test) {
+	isSevere := math.Abs(t.Difference) >= k.scale.severe(t.Old)
 	switch {
 	case k.doubt != "":
-		if t.Assessment == Worse {
+		isRealImprovement := k.Name == chats.ChatsWithFallback.Name && c.ratingsImproved()
+		if t.Assessment == Worse && !isRealImprovement {
 			c.doubt(k.Name, "%s", k.doubt)
 		}
 		return
-	case t.Assessment == Worse:
+	case t.Assessment == Worse && k.neverFails:
+		t.Assessment = Changed
+		c.doubt(k.Name, "%s got much worse. Check whether the release caused that.", k.Name)
+	case t.Assessment == Worse, t.Assessment == Changed:
 	case k.Name == chats.SingleMessageRate.Name: // even a significant rise is only a doubt
+	case t.Assessment == WithinTolerance && isSevere && k.guard && !k.detectsStop && !k.neverFails:
+		c.doubt(k.Name, "%s got much worse, although it is within its tolerance.", k.Name)
 	case t.suspect:
 		c.doubt(k.Name, "%s looks much worse, but the change is within its margin of error.", k.Name)
 	case t.undecided:
 		c.doubt(k.Name, "%s is worse than chance explains, and there are too few earlier days to tell whether that is a usual "+
 			"change from day to day.", k.Name)
 	case k.guard && t.Assessment != WithinTolerance:
+		if !k.detectsStop {
+			c.Passed = append(c.Passed, t.Change)
+		}
 		return
 	}
 	c.KPIs = append(c.KPIs, t.Change)
@@ -219,54 +240,4 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 	t.suspect = bad*(now.value-usual.value) >
 		max(k.scale.severe(usual.value), k.tolerance(usual.value), margin(usual, bad, normalQuantile(doubtAlpha), defaultDaily))
 	return t
-}
-
-// compareVolume checks that users still start as many chats as before, and that they have not
-// stopped doing so.
-func (c *comparer) compareVolume(alpha float64) {
-	count := func(p *period, since time.Time) measurement {
-		from := lookback.DaysEarlier(report.TimeRange{From: since, To: since}, p.days).From.UnixNano()
-		m := measurement{period: p, n: 1}
-		for i := range p.samples {
-			s := &p.samples[i]
-			m.value += oneIf(engaged(s) && s.Start >= from)
-		}
-		return m
-	}
-	k := &kpi{
-		KPI:   collectors.KPI{Name: "Chats with a user message", Unit: collectors.UnitCount, LowIsBad: true},
-		scale: frequency{}, tolerance: relative(0.25, 0),
-	}
-	if !slices.ContainsFunc(c.baseline, func(p *period) bool { return sameKindOfDay(p, c.new) }) {
-		k.tolerance = relative(0.6, 0) // a weekend can only be compared with working days, or the reverse
-	}
-	start, lastChat := c.new.From, c.new.From
-	for i := range c.new.samples {
-		if s := &c.new.samples[i]; s.owns {
-			lastChat = time.Unix(0, s.Start).In(c.location)
-		}
-	}
-	all, active, silence := baseline{k: k}, baseline{k: k}, baseline{k: k}
-	for _, p := range c.baseline {
-		all.days, silence.days = append(all.days, count(p, start)), append(silence.days, count(p, lastChat))
-		if !p.blank {
-			active.days = append(active.days, all.days[len(all.days)-1])
-		}
-	}
-	if len(active.days) == 0 || !c.new.To.After(c.new.From) {
-		return
-	}
-	// A period without any chats may be a gap in the data or a day on which the service is closed. A
-	// drop is certain only if it holds either way.
-	now := count(c.new, start)
-	t := c.test(active.typical(c.new, c.previousRelease), &now, 0, alpha)
-	if t.Assessment == Worse && c.test(all.typical(c.new, c.previousRelease), &now, 0, alpha).Assessment != Worse {
-		c.doubt(k.Name, "There are far fewer chats than on the earlier days that had any.")
-		return
-	}
-	c.record(k, &t)
-	if usual := silence.typical(c.new, c.previousRelease).middle().days[0].value; t.Assessment != Worse && usual > maxSilentChats {
-		c.doubt(k.Name, "No chat has started since %s, although these hours usually have %.0f chats.",
-			lastChat.UTC().Format(time.RFC3339), usual)
-	}
 }

@@ -240,12 +240,13 @@ func TestTQuantileMatchesTables(t *testing.T) {
 func TestThreeLargestShiftsAreReported(t *testing.T) {
 	p := &periods{new: &period{}, baseline: []*period{{}}}
 	for i := range 200 {
-		now := &attributes{channel: "sms", language: []string{"en", "de"}[i%2], topic: []string{"returns", "returns", "returns", "refund"}[i%4]}
-		old := &attributes{channel: "web", language: "en", topic: "returns"}
+		topic := []string{"returns", "returns", "returns", "refund"}[i%4]
+		now := &attributes{chats.Channel: "sms", chats.Language: []string{"en", "de"}[i%2], chats.Topic: topic}
+		old := &attributes{chats.Channel: "web", chats.Language: "en", chats.Topic: "returns"}
 		p.new.samples = append(p.new.samples, sample{Record: &chats.Record{}, attributes: now, owns: true})
 		p.baseline[0].samples = append(p.baseline[0].samples, sample{Record: &chats.Record{}, attributes: old, owns: true})
 	}
-	require.Equal(t, []Shift{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, findShifts(p, make([]chats.DimensionValue, 1)))
+	require.Equal(t, []Shift{{"channel sms", 0, 1}, {"channel web", 1, 0}, {"language de", 0, 0.5}}, findShifts(p))
 }
 
 func TestShortBaselineDoesNotApproveAClearDrop(t *testing.T) {

@@ -27,10 +27,10 @@ func (c *Collector) Judge(since, end time.Time, t Tolerances) (*Result, error) {
 	// Most rejected events do not name their segment, so they are related to the chats of all segments.
 	risen, doubts := c.compareRejections(p)
 	if c.Segment != "" {
-		p.keep(func(s *sample) bool { return c.Selects(s.segment()) })
+		p.keep(func(s *sample) bool { return c.Selects(segmentOf(s.Record)) })
 	}
 	r := &Result{
-		Since: p.new.From.UTC(), Shifts: findShifts(p, c.Values), Bots: []BotResult{}, BaselineDays: baselineDays(p),
+		Since: p.new.From.UTC(), Shifts: findShifts(p), Bots: []BotResult{}, BaselineDays: baselineDays(p),
 		Rejections: describeRises(risen), HasRejections: len(c.rejected) > 0,
 	}
 	for i := range p.new.samples {
@@ -78,7 +78,7 @@ func baselineDays(p *periods) []int {
 
 // judgeBots judges each bot and all bots together, and combines the outcomes in r.
 func (c *Collector) judgeBots(r *Result, p *periods, t Tolerances) {
-	bots := p.split(func(s *sample) string { return s.bot })
+	bots := p.split((*sample).bot)
 	maps.DeleteFunc(bots, func(_ string, b *periods) bool {
 		old, now := b.chats()
 		return old+now == 0
@@ -116,13 +116,13 @@ func (c *Collector) judgeBots(r *Result, p *periods, t Tolerances) {
 // comparePooled compares all bots together, which reveals harm that is spread over many small bots.
 // It leaves out the bots that have no baseline.
 func (c *Collector) comparePooled(p *periods, bots map[string]*periods, t Tolerances) Comparison {
-	comparable := map[string]string{}
+	comparable := map[string]bool{}
 	for name, b := range bots {
 		if old, _ := b.chats(); old > 0 {
-			comparable[name] = "yes"
+			comparable[name] = true
 		}
 	}
-	if group := p.split(func(s *sample) string { return comparable[s.bot] })["yes"]; group != nil {
+	if group := p.only(func(s *sample) bool { return comparable[s.bot()] }); group != nil {
 		p = group
 	}
 	all := c.comparer(p, slices.Collect(maps.Keys(comparable))...)

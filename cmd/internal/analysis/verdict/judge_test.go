@@ -213,9 +213,7 @@ func TestVerdictsOnReleases(t *testing.T) {
 		"few chats":         {both: func(b *behavior) { b.chats = 60 }, verdict: TooFewChats},
 
 		"labels failures with a topic": {release: func(b *behavior) { b.lost = 0.45 }, finding: "Containment rate"},
-		"renames everything and fails": {
-			release: func(b *behavior) { b.topics, b.channel, b.handover = []string{"a"}, "app", 0.3 }, finding: "Containment rate",
-		},
+		"renames its topics and fails": {release: func(b *behavior) { b.topics, b.handover = []string{"a"}, 0.3 }, finding: "Containment rate"},
 		"never answers": {
 			both: func(b *behavior) { b.lost, b.handover = 0, 0 }, release: func(b *behavior) { b.silent = 1 }, finding: "Containment rate",
 		},
@@ -249,8 +247,11 @@ func TestVerdictsOnReleases(t *testing.T) {
 		"may lose users at once": {release: func(b *behavior) { b.turns = 1 }, verdict: TooFewChats, finding: "end after one message"},
 		"answers at once":        {both: func(b *behavior) { b.score = 3 }, release: func(b *behavior) { b.turns, b.score = 1, 4 }, verdict: MayStay},
 		"serves another channel": {release: func(b *behavior) { b.channel = "app" }, verdict: TooFewChats, finding: "different channels"},
-		"changes the currency":   {release: func(b *behavior) { b.currency = "EUR" }, verdict: TooFewChats, finding: "costs in EUR"},
-		"hides its fallbacks":    {release: func(b *behavior) { b.hidesFallbacks = true }, verdict: TooFewChats, finding: "Fallbacks have"},
+		"fails on another channel": {
+			release: func(b *behavior) { b.channel, b.handover = "app", 0.3 }, verdict: TooFewChats, finding: "Containment rate is worse, but",
+		},
+		"changes the currency": {release: func(b *behavior) { b.currency = "EUR" }, verdict: TooFewChats, finding: "costs in EUR"},
+		"hides its fallbacks":  {release: func(b *behavior) { b.hidesFallbacks = true }, verdict: TooFewChats, finding: "Fallbacks have"},
 		"dies after some hours": {
 			release: func(b *behavior) { b.chats, b.hours = 800, 8*time.Hour }, verdict: TooFewChats, finding: "No chat has started",
 			only: "periods",

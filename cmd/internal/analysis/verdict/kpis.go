@@ -14,7 +14,10 @@ const (
 	minCostChange    = 0.0001 // amount by which a chat may always get more expensive
 	minTokenChange   = 10     // tokens that a chat may always use in addition
 	slowQuantile     = 0.95   // replies are slow if they exceed this quantile of the baseline by more than the tolerance
-	stoppedShare     = 0.9    // a kind of event has stopped if it lost this share of its frequency
+	minWaitChange    = 300    // seconds by which the wait for a human agent may always grow
+
+	// StoppedShare is the share of its frequency that a kind of event must lose to count as stopped.
+	StoppedShare = 0.9
 )
 
 // The KPIs of the catalog that are compared, apart from those with items.
@@ -30,6 +33,9 @@ var (
 	missedHandovers  = chats.KPINamed("Missed handover rate")
 	blockedChecks    = chats.KPINamed("Guardrail block rate")
 	successfulRuns   = chats.KPINamed("Run success rate")
+	handoverWait     = chats.KPINamed("Average handover wait time")
+	flaggedChecks    = chats.KPINamed("Guardrail flag rate")
+	surveyResponses  = chats.KPINamed("Survey response rate")
 )
 
 // talliesToKeep returns the tallies of all measures that are compared.
@@ -37,7 +43,8 @@ func talliesToKeep() (list []*collectors.Tally) {
 	measures := []*chats.Measure{
 		&csatScore, &positiveFeedback, &fallbackRate, &llmErrors, &toolErrors, &responseTime, &missedHandovers, &blockedChecks,
 		&successfulRuns, &chats.RepeatedRate, &chats.UnpricedRate, &chats.TokensPerChat, &chats.CostPerChat, &chats.ChatsWithCost,
-		&chats.ChatsWithKind, &chats.ScoreByEvaluator, &chats.ChatsWithCustom, &chats.LabelShare,
+		&chats.ChatsWithKind, &chats.ScoreByEvaluator, &chats.ChatsWithCustom, &chats.LabelShare, &handoverWait, &flaggedChecks,
+		&surveyResponses,
 	}
 	for _, m := range measures {
 		for _, t := range []*collectors.Tally{m.PerChat.Numerator, m.PerChat.Denominator} {
@@ -62,6 +69,10 @@ type kpi struct {
 	optional bool
 	// guard is set for checks that are shown only if they are significantly worse.
 	guard bool
+	// detectsStop is set for the guards that fail only if a kind of data has all but stopped.
+	detectsStop bool
+	// neverFails is set for the guards that depend more on other things than on the release, so that they only raise doubts.
+	neverFails bool
 	// doubt, if set, makes a failed check a doubt with this text rather than proof of harm.
 	doubt string
 }
@@ -81,7 +92,7 @@ func relative(share, floor float64) func(float64) float64 {
 
 // quotient returns a function that reads the numerator and the denominator of a measure from a sample.
 func (c *Collector) quotient(m chats.Measure) func(*sample) (float64, float64) {
-	numerator, denominator := c.Counter(m.PerChat.Numerator, m.Item), c.Counter(m.PerChat.Denominator, m.Item)
+	numerator, denominator := c.Counters(m)
 	eventsPerChat := numerator.OfEvent != nil && denominator.OfEvent == nil
 	return func(s *sample) (float64, float64) {
 		amount := s.amount(numerator)
@@ -118,7 +129,15 @@ func (k kpi) asGuard() kpi {
 	return k
 }
 
-// mainKPIs returns the KPIs that are compared for each segment too, starting with containment.
+func (k kpi) asWarning() kpi {
+	k.neverFails = true
+	return k.asGuard()
+}
+
+// missedHandovers has a wide tolerance, because the staffing of the service desk also moves this rate.
+func (c *Collector) missedHandovers() kpi { return c.rate(missedHandovers, 0.25).asGuard() }
+
+// mainKPIs returns the KPIs that are compared for each group too, starting with containment.
 func (c *Collector) mainKPIs(t Tolerances) []kpi {
 	return []kpi{
 		c.rate(containment, 0),
@@ -139,10 +158,13 @@ func (c *comparer) kpis(t Tolerances) []kpi {
 		c.rate(chats.SingleMessageRate, 0.1), // see judgeSingleMessages
 		c.rate(chats.RepeatedRate, 0.1).asGuard(),
 		c.mean(chats.BotMessagesPerChat, 1.5, 1).asGuard(),
-		c.rate(missedHandovers, 0.25).asGuard(), // the staffing of the service desk also moves this rate
+		c.missedHandovers(),
 		c.rate(chats.UnpricedRate, 0.05).asGuard(),
 		c.rate(blockedChecks, 0.05).asGuard(),
 		c.rate(successfulRuns, 0.05).asGuard(),
+		c.mean(handoverWait, 1, minWaitChange).asWarning(),
+		c.rate(flaggedChecks, 0.15).asWarning(),
+		c.rate(surveyResponses, 0.15).asWarning(),
 	}, c.stopGuards())
 }
 
@@ -241,7 +263,9 @@ func (c *comparer) stopGuards() (list []kpi) {
 			return
 		}
 		k := c.rate(m, 0).asGuard()
-		k.doubt, k.tolerance = doubt, relative(stoppedShare, 0)
+		k.detectsStop = true
+		k.doubt = doubt
+		k.tolerance = relative(StoppedShare, 0)
 		if events := c.Counter(m.PerChat.Numerator, m.Item); ofWholeChat {
 			k.of = func(s *sample) (float64, float64) { return min(events.In(s.Record), 1), s.share }
 		}

@@ -84,20 +84,18 @@ type strata struct {
 	parent []int // for each stratum, the stratum that contains it; a bot's stratum is its own parent
 }
 
-// stratumKey identifies a stratum below that of a bot. The segment is 0 for all segments together.
-type stratumKey struct {
-	bot, channel, language, topic string
-	segment                       uint32
-}
+// stratumKey identifies a stratum below that of a bot. The segment is empty for all segments together.
+type stratumKey struct{ bot, channel, language, topic, segment string }
 
 // eachStratumKey calls do for the groups of a sample, starting with the larger group.
 func (p *periods) eachStratumKey(s *sample, do func(stratumKey)) {
-	key := stratumKey{s.bot, s.channel, s.language, s.topic, 0}
+	key := stratumKey{s.bot(), s.value(chats.Channel), s.value(chats.Language), s.value(chats.Topic), ""}
 	if p.canary { // a version can choose the topics of its chats, but not which chats are routed to it
 		key.topic = ""
 	}
 	do(key)
-	if key.segment = s.segment(); key.segment != 0 {
+	key.segment = s.value(chats.Segment)
+	if key.segment != "" {
 		do(key)
 	}
 }
@@ -121,10 +119,11 @@ func stratify(p *periods, containment kpi, adjust bool) strata {
 	for _, period := range p.all() {
 		for i := range period.samples {
 			s := &period.samples[i]
-			if _, ok := bots[s.bot]; !ok {
-				bots[s.bot], result.parent = len(result.parent), append(result.parent, len(result.parent))
+			if _, ok := bots[s.bot()]; !ok {
+				bots[s.bot()] = len(result.parent)
+				result.parent = append(result.parent, len(result.parent))
 			}
-			s.stratum = bots[s.bot]
+			s.stratum = bots[s.bot()]
 			p.eachStratumKey(s, func(key stratumKey) {
 				if t := tallies[key]; t.engaged >= minStratumChats && t.contained >= minStratumContainment*t.engaged {
 					if _, ok := groups[key]; !ok {
@@ -187,17 +186,14 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 
 // findShifts returns up to three dimension values, such as a topic, whose share of the chats
 // changed significantly and by at least 10 percentage points.
-func findShifts(p *periods, values []chats.DimensionValue) []Shift {
+func findShifts(p *periods) []Shift {
 	list := []Shift{}
-	for dimension, attribute := range map[chats.Dimension]func(*sample) string{
-		chats.Bot:      func(s *sample) string { return s.bot },
-		chats.Channel:  func(s *sample) string { return s.channel },
-		chats.Language: func(s *sample) string { return cmp.Or(s.language, "unknown") },
-		chats.Topic:    func(s *sample) string { return cmp.Or(s.topic, "unknown") },
-		chats.Segment:  func(s *sample) string { return values[s.segment()].Name },
-	} {
-		counts, totals := p.countBy(attribute)
+	for _, dimension := range []chats.Dimension{chats.Bot, chats.Channel, chats.Language, chats.Topic, chats.Segment} {
+		counts, totals := p.countBy(dimension)
 		for name, n := range counts {
+			if dimension != chats.Segment {
+				name = cmp.Or(name, "unknown")
+			}
 			shift := Shift{chats.DimensionValue{Dimension: dimension, Name: name}.String(), n[0] / totals[0], n[1] / totals[1]}
 			isLarge := min(totals[0], totals[1]) >= minUsers && math.Abs(shift.New-shift.Old) >= 0.1
 			if name != "" && isLarge && isShift(n, totals) {

@@ -6,6 +6,7 @@ import (
 	"maps"
 	"slices"
 	"sort"
+	"strconv"
 	"strings"
 	"time"
 
@@ -30,8 +31,12 @@ type sample struct {
 	stratum int     // index of the group of similar chats
 }
 
-// attributes holds the first values of a chat. The first topic is the reason why the user made contact.
-type attributes struct{ bot, channel, language, topic string }
+// attributes holds a chat's first value of each dimension up to the topic. The first topic is the reason why the user made contact.
+type attributes [chats.Topic + 1]string
+
+func (s *sample) value(d chats.Dimension) string { return s.attributes[d] }
+
+func (s *sample) bot() string { return s.value(chats.Bot) }
 
 // amount returns how much the sample adds to a counter.
 func (s *sample) amount(c chats.Counter) (sum float64) {
@@ -44,12 +49,20 @@ func (s *sample) amount(c chats.Counter) (sum float64) {
 	return sum
 }
 
-// segment returns the chat's segment as an index into chats.Reader.Values, or 0 if it has none.
-func (s *sample) segment() uint32 {
-	if s.End.Started {
-		return s.Segment
+// segmentOf returns a record's segment as an index into chats.Reader.Values, or 0 if it has none.
+func segmentOf(record *chats.Record) uint32 {
+	if record.End.Started {
+		return record.Segment
 	}
-	return s.SegmentOfEvents
+	return record.SegmentOfEvents
+}
+
+func (c *Collector) attributesOf(record *chats.Record) (a attributes) {
+	for _, d := range [...]chats.Dimension{chats.Bot, chats.Channel, chats.Language, chats.Device, chats.Browser, chats.Topic} {
+		a[d] = c.First(record, d)
+	}
+	a[chats.Segment] = c.Values[segmentOf(record)].Name
+	return a
 }
 
 // period holds the chats of one release during one span of time.
@@ -140,7 +153,7 @@ func (c *Collector) period(side chats.Side, span report.TimeRange, days int) *pe
 		if record = c.AsOf(record, p.To.UnixNano(), now); record == nil {
 			continue
 		}
-		a := attributes{c.First(record, chats.Bot), c.First(record, chats.Channel), c.First(record, chats.Language), c.First(record, chats.Topic)}
+		a := c.attributesOf(record)
 		if shared[a] == nil {
 			shared[a] = new(a)
 		}
@@ -235,6 +248,11 @@ func (p *periods) keep(wanted func(*sample) bool) {
 		period.samples = slices.DeleteFunc(period.samples, func(s sample) bool { return !wanted(&s) })
 		period.groupByUser()
 	}
+}
+
+// only returns a copy that has only the wanted chats, or nil if there are none.
+func (p *periods) only(wanted func(*sample) bool) *periods {
+	return p.split(func(s *sample) string { return strconv.FormatBool(wanted(s)) })["true"]
 }
 
 // split divides the chats into groups with the given keys.

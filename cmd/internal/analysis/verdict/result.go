@@ -64,6 +64,8 @@ type Comparison struct {
 	// Doubts describes signs of harm that do not prove the release worse. A comparison with doubts
 	// never has the verdict MayStay, and must not be approved for a lack of chats either.
 	Doubts []string `json:"doubts"`
+	// Passed lists the further checks that found nothing, and are therefore not in KPIs.
+	Passed []Change `json:"-"`
 	// Question is the argument with which the why command investigates the first doubt, or "".
 	Question string `json:"-"`
 	// Notes gives the plain values of the KPIs whose compared values differ noticeably from them.

@@ -19,9 +19,10 @@ const (
 // compareUnknownDirections compares the numbers whose meaning the bot chooses: the scores and labels of evaluators, and custom events.
 // A change can be the improvement that the release was made for, so even a great change is only a doubt.
 func (c *comparer) compareUnknownDirections(budget float64) {
-	list := c.itemsOf(chats.ScoreByEvaluator)
-	for _, m := range slices.Concat(c.itemsOf(chats.ChatsWithCustom), c.itemsOf(chats.LabelShare)) {
-		if c.occurs(*m, c.baseline...) { // a new name only shows that the release reports more
+	// A new evaluator or custom event only shows that the release reports more, but an evaluator's new label is a change.
+	list := slices.Concat(c.itemsOf(chats.ScoreByEvaluator), c.itemsOf(chats.LabelShare))
+	for _, m := range c.itemsOf(chats.ChatsWithCustom) {
+		if c.occurs(*m, c.baseline...) {
 			list = append(list, m)
 		}
 	}
@@ -55,18 +56,24 @@ func isGreat(k *kpi, old, now float64) bool {
 // judgeSingleMessages takes the verdict away from the share of the chats that end after one message, which rises both if users give
 // up and if they get their answer at once. A rise is a doubt, unless the users' ratings have improved.
 func (c *comparer) judgeSingleMessages() {
-	find := func(m *chats.Measure, assessment string) int {
-		return slices.IndexFunc(c.KPIs, func(k Change) bool { return k.Name == m.Name && k.Assessment == assessment })
-	}
-	if i := find(&chats.SingleMessageRate, Better); i >= 0 {
+	if i := c.find(&chats.SingleMessageRate, Better); i >= 0 {
 		c.KPIs[i].Assessment = Changed
 	}
-	i := find(&chats.SingleMessageRate, Worse)
+	i := c.find(&chats.SingleMessageRate, Worse)
 	if i < 0 {
 		return
 	}
 	c.KPIs[i].Assessment = Changed
-	if find(&csatScore, Better) < 0 && find(&positiveFeedback, Better) < 0 {
+	if !c.ratingsImproved() {
 		c.doubt(c.KPIs[i].Name, "More chats end after one message. Check whether these users got their answer or gave up.")
 	}
+}
+
+func (c *Comparison) ratingsImproved() bool {
+	return c.find(&csatScore, Better) >= 0 || c.find(&positiveFeedback, Better) >= 0
+}
+
+// find returns the index of a measure in c.KPIs if it has the given assessment, and otherwise -1.
+func (c *Comparison) find(m *chats.Measure, assessment string) int {
+	return slices.IndexFunc(c.KPIs, func(k Change) bool { return k.Name == m.Name && k.Assessment == assessment })
 }

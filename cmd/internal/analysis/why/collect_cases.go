@@ -132,12 +132,14 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 	if q.measure.HasItems() && q.judgesChats() {
 		items = c.ItemsOf(q.measure)
 	}
+	// Unless the question judges whole chats, the record has no totals, so only the outcome of the chat counts here.
+	measure := q.measure
 	for _, item := range items {
-		// Unless the question judges whole chats, the record has no totals, so only the outcome of the chat counts here.
-		if c.Counter(q.measure.PerChat.Denominator, item).In(record) <= 0 {
+		measure.Item = item
+		numerator, denominator := c.Counters(measure)
+		if denominator.In(record) <= 0 {
 			continue
 		}
-		numerator := c.Counter(q.measure.PerChat.Numerator, item)
 		in := judgedCase{at: record.Last, amount: float32(numerator.In(record)), counter: numerator.ID, ending: endingOf(record)}
 		if q.Traffic {
 			in.at = record.Start

@@ -1,0 +1,92 @@
+package verdict
+
+import (
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+const (
+	groupsAlpha    = 0.005 // accepted probability of a doubt by chance, summed over all bots, groups and KPIs
+	minGroupChats  = 10    // on each side
+	minUsualChats  = 20    // chats that a group must have had on every earlier day before it is missed
+	maxGroupsNamed = 5
+)
+
+// userDimensions describe the user rather than the conversation, so a release does not choose their values.
+var userDimensions = []chats.Dimension{chats.Segment, chats.Channel, chats.Language, chats.Device, chats.Browser}
+
+// compareGroups raises a doubt for each group of users that is broken, such as a segment or a channel, because one group among
+// many barely moves the totals. The group's own systems may be at fault, so that does not prove the release worse.
+func (c *comparer) compareGroups(t Tolerances, budget float64) {
+	groups := map[string]*periods{}
+	for _, d := range userDimensions {
+		maps.Copy(groups, c.groupsOf(d))
+	}
+	kpis := append(c.mainKPIs(t), c.missedHandovers())
+	alpha := budget * groupsAlpha / float64(len(groups)*len(kpis))
+	limit := len(c.Doubts) + maxGroupsNamed
+	for _, name := range slices.Sorted(maps.Keys(groups)) {
+		if len(c.Doubts) == limit {
+			return
+		}
+		old, now := groups[name].chats()
+		if now == 0 && groups[name].alwaysHadChats() {
+			c.doubt(volumeName, "The %s has had no chats since the release.", name)
+		} else if min(old, now) >= minGroupChats {
+			c.compareGroup(name, groups[name], kpis, alpha)
+		}
+	}
+}
+
+// groupsOf returns the chats with each value of a dimension, under names such as `channel "web"`. It returns nil if the
+// dimension does not divide the chats, or if the release no longer reports it.
+func (p *periods) groupsOf(d chats.Dimension) map[string]*periods {
+	counts, totals := p.countBy(d)
+	if len(counts) < 2 || counts[""][1] == totals[1] {
+		return nil
+	}
+	groups := map[string]*periods{}
+	for value, group := range p.split(func(s *sample) string { return s.value(d) }) {
+		if value != "" {
+			groups[fmt.Sprintf("%s \"%s\"", d, value)] = group
+		}
+	}
+	return groups
+}
+
+// alwaysHadChats reports whether a group had many chats on all earlier days like the new one, of which there must be several.
+func (p *periods) alwaysHadChats() bool {
+	days := 0
+	for _, b := range p.baseline {
+		if b.blank || !sameKindOfDay(b, p.new) {
+			continue
+		}
+		if b.chats() < minUsualChats {
+			return false
+		}
+		days++
+	}
+	return days > 1
+}
+
+// compareGroup raises a doubt for the first KPI that is severely worse in a group.
+func (c *comparer) compareGroup(name string, group *periods, kpis []kpi, alpha float64) {
+	for i := range kpis {
+		k := &kpis[i]
+		t, ok := c.within(group).testKPI(k, nil, 0, alpha)
+		if ok && t.Assessment == Worse && math.Abs(t.Difference) >= k.scale.severe(t.Old) {
+			c.doubt(k.Name, "%s of the %s went from %s to %s.", k.Name, name, report.FormatValue(k.Unit, t.Old), report.FormatValue(k.Unit, t.New))
+			return
+		}
+	}
+}
+
+// within returns a comparer for some of the chats.
+func (c *comparer) within(p *periods) *comparer {
+	return &comparer{Collector: c.Collector, periods: p, previousRelease: c.previousRelease}
+}

@@ -1,0 +1,67 @@
+package verdict
+
+import (
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+const (
+	// maxSilentChats is how many chats the baseline may have in the time since the bot's last chat.
+	maxSilentChats = 100
+
+	volumeName = "Chats with a user message"
+)
+
+// compareVolume checks that users still start as many chats as before, and that they have not
+// stopped doing so.
+func (c *comparer) compareVolume(alpha float64) {
+	count := func(p *period, since time.Time) measurement {
+		from := lookback.DaysEarlier(report.TimeRange{From: since, To: since}, p.days).From.UnixNano()
+		m := measurement{period: p, n: 1}
+		for i := range p.samples {
+			s := &p.samples[i]
+			m.value += oneIf(engaged(s) && s.Start >= from)
+		}
+		return m
+	}
+	k := &kpi{
+		KPI:   collectors.KPI{Name: volumeName, Unit: collectors.UnitCount, LowIsBad: true},
+		scale: frequency{}, tolerance: relative(0.25, 0),
+	}
+	if !slices.ContainsFunc(c.baseline, func(p *period) bool { return sameKindOfDay(p, c.new) }) {
+		k.tolerance = relative(0.6, 0) // a weekend can only be compared with working days, or the reverse
+	}
+	start, lastChat := c.new.From, c.new.From
+	for i := range c.new.samples {
+		if s := &c.new.samples[i]; s.owns {
+			lastChat = time.Unix(0, s.Start).In(c.location)
+		}
+	}
+	all, active, silence := baseline{k: k}, baseline{k: k}, baseline{k: k}
+	for _, p := range c.baseline {
+		all.days, silence.days = append(all.days, count(p, start)), append(silence.days, count(p, lastChat))
+		if !p.blank {
+			active.days = append(active.days, all.days[len(all.days)-1])
+		}
+	}
+	if len(active.days) == 0 || !c.new.To.After(c.new.From) {
+		return
+	}
+	// A period without any chats may be a gap in the data or a day on which the service is closed. A
+	// drop is certain only if it holds either way.
+	now := count(c.new, start)
+	t := c.test(active.typical(c.new, c.previousRelease), &now, 0, alpha)
+	if t.Assessment == Worse && c.test(all.typical(c.new, c.previousRelease), &now, 0, alpha).Assessment != Worse {
+		c.doubt(k.Name, "There are far fewer chats than on the earlier days that had any.")
+		return
+	}
+	c.record(k, &t)
+	if usual := silence.typical(c.new, c.previousRelease).middle().days[0].value; t.Assessment != Worse && usual > maxSilentChats {
+		c.doubt(k.Name, "No chat has started since %s, although these hours usually have %.0f chats.",
+			lastChat.UTC().Format(time.RFC3339), usual)
+	}
+}
