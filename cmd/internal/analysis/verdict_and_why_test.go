@@ -198,7 +198,12 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 		"a rare language has no chats": {func(c *scriptedChat) {
 			c.fields = choose(c.chance(0.1), `,"language":"de"`, `,"language":"en"`)
 			c.skipped = c.released && strings.Contains(c.fields, "de")
-		}, exitUndecided, `The language "de" has had no chats`, `Likely cause: language "de"`},
+		}, exitUndecided, `chats of the language "de" fell from at least \d+ on earlier days to 0`, `Likely cause: language "de"`},
+		"one language no longer reports handovers": {func(c *scriptedChat) {
+			isGerman := c.chance(0.4)
+			c.fields = choose(isGerman, `,"language":"de"`, `,"language":"en"`)
+			c.requests, c.wait = c.chance(0.12) && (!isGerman || !c.released), time.Minute
+		}, exitUndecided, `handover.requested events of the language "de" went from`, ""},
 		"a new language is harder": {func(c *scriptedChat) {
 			isNew := c.released && c.chance(0.5)
 			c.fields = choose(isNew, `,"language":"de"`, `,"language":"en"`)

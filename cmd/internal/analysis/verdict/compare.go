@@ -162,7 +162,7 @@ func (c *comparer) record(k *kpi, t *test) {
 	case t.Assessment == Worse, t.Assessment == Changed:
 	case k.Name == chats.SingleMessageRate.Name: // even a significant rise is only a doubt
 	case t.Assessment == WithinTolerance && isSevere && k.guard && !k.detectsStop && !k.neverFails:
-		c.doubt(k.Name, "%s got much worse, although it is within its tolerance.", k.Name)
+		c.doubt(k.Name, "%s got much worse, but not enough to fail the release.", k.Name)
 	case t.suspect:
 		c.doubt(k.Name, "%s looks much worse, but the change is within its margin of error.", k.Name)
 	case t.undecided:

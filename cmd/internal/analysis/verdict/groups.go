@@ -7,14 +7,16 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 const (
-	groupsAlpha    = 0.005 // accepted probability of a doubt by chance, summed over all bots, groups and KPIs
-	minGroupChats  = 10    // on each side
-	minUsualChats  = 20    // chats that a group must have had on every earlier day before it is missed
-	maxGroupsNamed = 5
+	groupsAlpha     = 0.005 // accepted probability of a doubt by chance, summed over all bots, groups and KPIs
+	minGroupChats   = 10    // on each side
+	minUsualChats   = 20    // chats that a group must have had on every earlier day before it is missed
+	lostChatsFactor = 5     // a group is missed if it has this many times fewer chats than on any earlier day
+	maxGroupsNamed  = 5
 )
 
 // userDimensions describe the user rather than the conversation, so a release does not choose their values.
@@ -27,7 +29,9 @@ func (c *comparer) compareGroups(t Tolerances, budget float64) {
 	for _, d := range userDimensions {
 		maps.Copy(groups, c.groupsOf(d))
 	}
-	kpis := append(c.mainKPIs(t), c.missedHandovers())
+	// A group that no longer reports its handover requests would look like an improvement.
+	requests := c.stopGuard(chats.ChatsWithKind.For(event.HandoverRequested.String()))
+	kpis := append(c.mainKPIs(t), c.missedHandovers(), requests)
 	alpha := budget * groupsAlpha / float64(len(groups)*len(kpis))
 	limit := len(c.Doubts) + maxGroupsNamed
 	for _, name := range slices.Sorted(maps.Keys(groups)) {
@@ -35,8 +39,8 @@ func (c *comparer) compareGroups(t Tolerances, budget float64) {
 			return
 		}
 		old, now := groups[name].chats()
-		if now == 0 && groups[name].alwaysHadChats() {
-			c.doubt(volumeName, "The %s has had no chats since the release.", name)
+		if usual := groups[name].leastChats(); usual >= minUsualChats && now <= usual/lostChatsFactor {
+			c.doubt(volumeName, "The chats of the %s fell from at least %d on earlier days to %d.", name, usual, now)
 		} else if min(old, now) >= minGroupChats {
 			c.compareGroup(name, groups[name], kpis, alpha)
 		}
@@ -59,19 +63,18 @@ func (p *periods) groupsOf(d chats.Dimension) map[string]*periods {
 	return groups
 }
 
-// alwaysHadChats reports whether a group had many chats on all earlier days like the new one, of which there must be several.
-func (p *periods) alwaysHadChats() bool {
-	days := 0
+// leastChats returns the lowest number of chats on the earlier days that are like the new one, or 0 unless there are several.
+func (p *periods) leastChats() int {
+	var counts []int
 	for _, b := range p.baseline {
-		if b.blank || !sameKindOfDay(b, p.new) {
-			continue
+		if !b.blank && sameKindOfDay(b, p.new) {
+			counts = append(counts, b.chats())
 		}
-		if b.chats() < minUsualChats {
-			return false
-		}
-		days++
 	}
-	return days > 1
+	if len(counts) < 2 {
+		return 0
+	}
+	return slices.Min(counts)
 }
 
 // compareGroup raises a doubt for the first KPI that is severely worse in a group.
@@ -79,7 +82,8 @@ func (c *comparer) compareGroup(name string, group *periods, kpis []kpi, alpha f
 	for i := range kpis {
 		k := &kpis[i]
 		t, ok := c.within(group).testKPI(k, nil, 0, alpha)
-		if ok && t.Assessment == Worse && math.Abs(t.Difference) >= k.scale.severe(t.Old) {
+		isSevere := k.detectsStop || math.Abs(t.Difference) >= k.scale.severe(t.Old)
+		if ok && t.Assessment == Worse && isSevere {
 			c.doubt(k.Name, "%s of the %s went from %s to %s.", k.Name, name, report.FormatValue(k.Unit, t.Old), report.FormatValue(k.Unit, t.New))
 			return
 		}

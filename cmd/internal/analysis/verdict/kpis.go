@@ -255,6 +255,13 @@ func (c *Collector) occurs(m chats.Measure, list ...*period) bool {
 	return false
 }
 
+func (c *Collector) stopGuard(m chats.Measure) kpi {
+	k := c.rate(m, 0).asGuard()
+	k.detectsStop = true
+	k.tolerance = relative(StoppedShare, 0)
+	return k
+}
+
 // stopGuards returns a check for each kind of data in the baseline, which fails if the data has all
 // but stopped. Otherwise, a release that no longer reports handovers would look like an improvement.
 func (c *comparer) stopGuards() (list []kpi) {
@@ -262,10 +269,8 @@ func (c *comparer) stopGuards() (list []kpi) {
 		if !c.occurs(m, c.baseline...) {
 			return
 		}
-		k := c.rate(m, 0).asGuard()
-		k.detectsStop = true
+		k := c.stopGuard(m)
 		k.doubt = doubt
-		k.tolerance = relative(StoppedShare, 0)
 		if events := c.Counter(m.PerChat.Numerator, m.Item); ofWholeChat {
 			k.of = func(s *sample) (float64, float64) { return min(events.In(s.Record), 1), s.share }
 		}
