@@ -27,7 +27,7 @@ func (s *server) ingestCloudEvents(r *request) error {
 	}
 	header, payloads := cloudEventHeaders(r.Header), [][]byte{text}
 	if event.IsStructured(header) {
-		header, payloads = nil, traces.SplitJSON(text) // each event of a batch becomes a separate message
+		header, payloads = nil, splitJSON(text) // each event of a batch becomes a separate message
 	}
 	decoder, _ := s.decoders.Get().(*event.Decoder)
 	if decoder == nil {

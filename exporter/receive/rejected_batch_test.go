@@ -11,7 +11,6 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
@@ -94,7 +93,7 @@ func FuzzRejectEvents(f *testing.F) {
 	s, decoder := &server{}, event.NewDecoder(event.Config{})
 	f.Fuzz(func(t *testing.T, body []byte) {
 		defer watchdog.Watch(body)()
-		_, err := s.validate(decoder, nil, traces.SplitJSON(body), body)
+		_, err := s.validate(decoder, nil, splitJSON(body), body)
 		rej, ok := errors.AsType[rejection](err)
 		if !ok {
 			return

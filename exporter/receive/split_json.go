@@ -1,4 +1,4 @@
-package traces
+package receive
 
 import (
 	"bytes"
@@ -69,9 +69,9 @@ func objectEnd(body []byte, i int) int {
 	return -1
 }
 
-// SplitJSON returns the values in a JSON array or in newline-delimited JSON. It returns invalid
+// splitJSON returns the values in a JSON array or in newline-delimited JSON. It returns invalid
 // JSON as a single value.
-func SplitJSON(body []byte) (values [][]byte) {
+func splitJSON(body []byte) (values [][]byte) {
 	if values, ok := splitObjects(body); ok {
 		return values
 	}
