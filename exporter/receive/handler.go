@@ -71,7 +71,7 @@ type server struct {
 	publisher              *publish.Publisher
 	tokens                 *tokenFile     // nil if no token is required
 	public, protected      *http.ServeMux // the routes that require no token, and the others
-	dedup                  traces.Deduplicator
+	memory                 traces.Memory
 	spans                  *spanlog.Store
 	decoders               sync.Pool     // pool of *event.Decoder
 	smallSlots, largeSlots chan struct{} // semaphores for the requests that are being processed
@@ -162,8 +162,8 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 		}
 	}
 	s.spans = spanlog.New(c.Chats, s.spanHost())
-	s.dedup.StartedAt = time.Now()
-	s.dedup.HadCallsBeforeStart = spanlog.NewSeenTraces(c.Chats, c.Events, s.dedup.StartedAt).HasCalls
+	s.memory.StartedAt = time.Now()
+	s.memory.HadCallsBeforeStart = spanlog.NewSeenTraces(c.Chats, c.Events, s.memory.StartedAt).HasCalls
 	s.pricer.log, s.pricer.maxSize = c.Log, cmp.Or(c.Events.MaxSize, event.DefaultMaxSize)
 	if c.Prices != "" {
 		if s.pricer.list, err = prices.Open(c.Prices, c.Log); err != nil {

@@ -124,7 +124,7 @@ func (t *translation) translate(spans []*traces.Span) (err error) {
 			return err
 		}
 	}
-	t.outcome.Steps = t.Translate(spans, &t.dedup, delivery)
+	t.outcome.Steps = t.Translate(spans, &t.memory, delivery)
 	oversized, err := t.publish(t.request, slices.Values(t.events))
 	t.events = nil
 	for range oversized {

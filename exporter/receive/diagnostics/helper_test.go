@@ -28,7 +28,7 @@ type simulation struct {
 	now time.Time
 
 	assembler *traces.TurnAssembler
-	dedup     traces.Deduplicator
+	memory    traces.Memory
 	ids       int
 
 	log        bytes.Buffer
@@ -64,7 +64,7 @@ func (s *simulation) post(request []byte, chats bool) {
 	}
 	var o traces.Outcome
 	delivery := traces.NewDelivery()
-	o.Steps = s.translator(&o).Translate(spans, &s.dedup, delivery)
+	o.Steps = s.translator(&o).Translate(spans, &s.memory, delivery)
 	require.NoError(s.t, delivery.Finish(s.t.Context(), nil))
 	s.Translated(&o)
 }
@@ -76,7 +76,7 @@ func (s *simulation) wait(d time.Duration) {
 		for at, ok := s.assembler.NextDeadline(); ok && at <= s.now.UnixNano(); at, ok = s.assembler.NextDeadline() {
 			completed := s.assembler.Complete(at, s.isHandoverTool)
 			var o traces.Outcome
-			o.Steps = s.translator(&o).TranslateCompleted(completed, &s.dedup)
+			o.Steps = s.translator(&o).TranslateCompleted(completed, &s.memory)
 			o.Turns = completed.Turns()
 			s.Translated(&o)
 		}

@@ -20,7 +20,7 @@ func BenchmarkStages(b *testing.B) {
 	spans, err := readSpans(requests[0], false)
 	require.NoError(b, err)
 	packed := Pack(spans)
-	translator, dedup := Translator{Emit: func(*Step, *event.Event, []byte) {}}, &Deduplicator{}
+	translator, memory := Translator{Emit: func(*Step, *event.Event, []byte) {}}, &Memory{}
 	for _, stage := range []struct {
 		name string
 		run  func(request []byte)
@@ -30,7 +30,7 @@ func BenchmarkStages(b *testing.B) {
 		{"unpack", func([]byte) { _, _ = Unpack(packed) }},
 		{"translate", func(request []byte) {
 			spans, _ := readSpans(request, false)
-			translator.Translate(spans, dedup, alreadyStored)
+			translator.Translate(spans, memory, alreadyStored)
 		}},
 	} {
 		b.Run(stage.name, func(b *testing.B) {

@@ -55,14 +55,14 @@ func BenchmarkTranslate(b *testing.B) {
 			events := 0
 			translator := Translator{Emit: func(*Step, *event.Event, []byte) { events++ }}
 			for b.Loop() {
-				dedup := &Deduplicator{}
+				memory := &Memory{}
 				for _, request := range requests[inJSON] {
 					var spans []*Span
 					require.NoError(b, Spans(bytes.NewReader(request), inJSON, func(s *Span) error {
 						spans = append(spans, s)
 						return nil
 					}))
-					translator.Translate(spans, dedup, NewDelivery())
+					translator.Translate(spans, memory, NewDelivery())
 				}
 			}
 			require.NotZero(b, events)

@@ -14,7 +14,7 @@ type convention struct {
 	unpack map[string]func(json string, found *attributes)
 	// refine is an optional hook that adjusts a span's classification or fields after this
 	// convention has recognized the span.
-	refine func(*Step)
+	refine func(*classifiedStep)
 }
 
 // conventions lists the conventions in order of precedence. LangSmith comes first because it also
@@ -24,7 +24,7 @@ var conventions = []convention{langSmith, genAI, genAITools, vercel, openLLMetry
 
 // detectors holds functions that recognize an LLM call, tool call or agent run if no single
 // attribute identifies it.
-var detectors = []func(*Step){detectLogfireStream, detectLlamaIndex, detectHaystack, detectVoltAgent, detectPipecatModel}
+var detectors = []func(*classifiedStep){detectLogfireStream, detectLlamaIndex, detectHaystack, detectVoltAgent, detectPipecatModel}
 
 // activity is the LLM call, tool call or agent run that a span represents.
 type activity struct {
@@ -66,46 +66,6 @@ func idAttributes(prefix string, of ...string) (names []string) {
 	}
 	return names
 }
-
-// field is a piece of information that different conventions store under different attribute names.
-type field uint8
-
-const (
-	chat field = iota
-	provider
-	model         // the requested model
-	responseModel // the model that responded, whose name changes with each dated version
-	input
-	output
-	cacheRead
-	cacheWrite
-	reasoning
-	firstChunk
-	firstChunkMillis
-	cost
-	tool
-	agentID
-	agentName
-	graphNode // node in a graph of agents
-	entity    // name of the tool or agent, for conventions that use one attribute for both
-	errorType
-	environment
-	total      // total number of tokens
-	audioInput // audio tokens, which are also part of the input and output counts
-	audioOutput
-	audioCacheRead // audio tokens that are part of both audioInput and cacheRead
-	responseID     // ID of the LLM response
-	user
-	language // the user's language
-	version  // the bot's version
-	segment  // the customer, plan or region
-	numFields
-)
-
-// fieldSet has one bit for each field.
-type fieldSet uint32
-
-const _ fieldSet = 1 << (numFields - 1) // fails to compile if there are too many fields
 
 // attributeNames lists the attribute names of all conventions for each field.
 var attributeNames = func() (all [numFields][]string) {

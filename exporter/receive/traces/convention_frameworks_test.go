@@ -65,7 +65,7 @@ func TestVoltAgentTokensAreCountedOnceInAnyOrder(t *testing.T) {
 				for _, s := range decoded {
 					s.scope = "@voltagent/core"
 				}
-				r.translator().Translate(decoded, &r.dedup, alreadyStored)
+				r.translator().Translate(decoded, &r.memory, alreadyStored)
 			}
 			require.ElementsMatch(t, []string{"<nil>", "7", "30", "200"}, r.dataOf(t, "llm.called", "input_tokens"))
 		}

@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -55,7 +56,7 @@ var genAI = convention{
 		environment:      {"deployment.environment.name", "deployment.environment"},
 	},
 	unpack: map[string]func(string, *attributes){"exception.message": unpackCause},
-	refine: func(s *Step) {
+	refine: func(s *classifiedStep) {
 		// Use the span name as the tool or agent name only if it starts with the operation, as the
 		// conventions require. Any other span name is free text and could be user input.
 		s.spanNamed = s.spanNamed && strings.HasPrefix(s.name, s.attrs.text("gen_ai.operation.name"))
@@ -76,3 +77,6 @@ const mergedTools = "(merged tools)"
 // pseudoTools lists the names of tool spans that are not tool calls. BeeAI and smolagents deliver
 // every reply through final_answer.
 var pseudoTools = []string{mergedTools, "final_answer"}
+
+// isPseudoTool reports whether a framework uses the tool name for something other than a tool call.
+func isPseudoTool(name string) bool { return slices.Contains(pseudoTools, name) }

@@ -1,6 +1,9 @@
 package traces
 
-import "slices"
+import (
+	"slices"
+	"strings"
+)
 
 // conversationNames and generalNames cover ID attributes that belong to no particular framework.
 // They are separate conventions because their precedence differs. An attribute that names a
@@ -20,3 +23,24 @@ var (
 		},
 	}
 )
+
+var (
+	// sessionAttributes can identify a visit rather than a conversation. Browser monitoring copies
+	// session.id to all spans of a visit, and several LLM instrumentations use it for the conversation.
+	sessionAttributes = []string{"session.id", "session_id", "sessionId"}
+	// genericAttributes are also found on requests that merely load or change a conversation.
+	genericAttributes = slices.Concat(sessionAttributes, idAttributes("", "conversation", "chat", "thread"), []string{"chat.id"})
+)
+
+// HasIncidentalID reports whether the span's conversation ID alone does not suggest a chat. An example is the session.id that browser
+// monitoring adds to HTTP requests and database queries.
+func (s *Span) HasIncidentalID() bool {
+	_, attribute := s.Conversation()
+	return isGenericAttribute(attribute) && (s.httpMethod() != "" || strings.Contains(s.scope, "instrumentation"))
+}
+
+// isSessionAttribute reports whether an attribute can identify a visit rather than a conversation.
+func isSessionAttribute(name string) bool { return slices.Contains(sessionAttributes, name) }
+
+// isGenericAttribute reports whether an attribute with a conversation ID is also found on spans that handle no message.
+func isGenericAttribute(name string) bool { return slices.Contains(genericAttributes, name) }

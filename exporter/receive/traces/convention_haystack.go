@@ -9,7 +9,7 @@ var haystack = convention{
 	names:     map[field][]string{tool: {"haystack.tool.name"}},
 }
 
-func detectHaystack(s *Step) {
+func detectHaystack(s *classifiedStep) {
 	name := s.attrs.text("haystack.component.name")
 	switch {
 	case s.attrs.text("haystack.tool.name") != "":

@@ -57,7 +57,7 @@ const langfuseAsRoot = "langfuse.internal.as_root"
 
 // refineLangfuse derives the time to first chunk. For calls through OpenAI's SDK, it also derives
 // the provider and operation from span names such as AzureOpenAI.embeddings.
-func refineLangfuse(s *Step) {
+func refineLangfuse(s *classifiedStep) {
 	began, err := time.Parse(`"`+time.RFC3339Nano+`"`, s.attrs.text("langfuse.observation.completion_start_time"))
 	if at := began.UnixNano(); err == nil && at > int64(s.start) {
 		s.attrs.add(genAI.names[firstChunk][0], float64(at-int64(s.start))/1e9)
@@ -129,4 +129,9 @@ func numbersIn(object string) map[string]float64 {
 		}
 	}
 	return numbers
+}
+
+// isLangfuseRoot reports whether Langfuse will export no parent of the span.
+func (s *Span) isLangfuseRoot(hasConversation bool) bool {
+	return s.attrs.flag(langfuseRoot) || hasConversation && s.attrs.flag(langfuseAsRoot)
 }

@@ -28,7 +28,7 @@ var langSmith = convention{
 		"gen_ai.usage.input_token_details": langSmithInputDetails, "gen_ai.usage.output_token_details": langSmithOutputDetails,
 		"langsmith.metadata.usage_metadata": langSmithUsage,
 	},
-	refine: func(s *Step) { // LangSmith leaves the span status OK after an error
+	refine: func(s *classifiedStep) { // LangSmith leaves the span status OK after an error
 		s.errorName = cmp.Or(s.errorName, s.exception)
 	},
 }

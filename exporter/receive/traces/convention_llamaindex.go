@@ -39,7 +39,7 @@ func (s *Span) isLlamaIndexCall(e spanEvent) bool {
 
 // detectLlamaIndex recognizes the LLM calls and tool calls in spans from
 // llama-index-observability-otel.
-func detectLlamaIndex(s *Step) {
+func detectLlamaIndex(s *classifiedStep) {
 	if !strings.HasPrefix(s.scope, llamaIndexScopes) {
 		return
 	}

@@ -38,13 +38,13 @@ func logfireVote(attrs attributes) []evaluation {
 // detectLogfireStream handles streamed responses, which Logfire reports as two spans. The first
 // span ends when the stream starts and is ignored. The second has zero length, is sent when the
 // stream ends, and has the duration in an attribute.
-func detectLogfireStream(s *Step) {
+func detectLogfireStream(s *classifiedStep) {
 	if !strings.HasPrefix(s.scope, logfireScopes) || s.kind != event.LLMCalled {
 		return
 	}
 	if took, ok := s.attrs.number("duration"); ok && s.attrs.text("logfire.span_type") == "log" {
 		s.start = s.end - min(s.end, uint64(max(0, took)*1e9))
-	} else if !s.hasTokens() && s.Succeeded() && s.text(responseID) == "" {
+	} else if !hasTokens(s) && s.Succeeded() && s.text(responseID) == "" {
 		s.activity = ignored
 	}
 }

@@ -68,7 +68,7 @@ func requestedModel(parameters string, found *attributes) {
 	found.add("openinference.model", name)
 }
 
-func refineOpenInference(s *Step) {
+func refineOpenInference(s *classifiedStep) {
 	switch node := s.attrs.text("graph.node.id"); {
 	case s.kind == event.LLMCalled && strings.Contains(s.name, "._prepare_"): // LlamaIndex has not called the model yet
 		s.activity = ignored

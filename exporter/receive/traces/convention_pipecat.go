@@ -8,7 +8,7 @@ import (
 
 // detectPipecatModel keeps one name for each of Pipecat's models. After the first response, Pipecat
 // reports the dated name of the model that responded as the requested model.
-func detectPipecatModel(s *Step) {
+func detectPipecatModel(s *classifiedStep) {
 	if s.kind != event.LLMCalled || !strings.HasPrefix(s.scope, "pipecat") {
 		return
 	}

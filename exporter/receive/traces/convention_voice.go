@@ -29,3 +29,21 @@ func (s *Span) latency() (seconds float64, ok bool) {
 	}
 	return 0, false
 }
+
+// participantKind is the attribute that says whether LiveKit's participant is the AI agent itself.
+const participantKind = "lk.participant_kind"
+
+// isUserTurn reports whether the span covers the user's speech in LiveKit.
+func (s *Span) isUserTurn() bool { return s.name == userTurn }
+
+// isAgentTurn reports whether the span covers a reply in LiveKit.
+func (s *Span) isAgentTurn() bool { return s.name == agentTurn }
+
+// voiceTurnNumber returns the number of a turn in Pipecat, or "" for any other span.
+func (s *Span) voiceTurnNumber() string { return s.attrs.text(turnNumber) }
+
+// hasUserInput reports whether a voice turn answers a message of the user.
+func (s *Span) hasUserInput() bool { return s.attrs.flag(hasUserInput) }
+
+// participantKind returns the kind of LiveKit's participant, or "".
+func (s *Span) participantKind() string { return s.attrs.text(participantKind) }

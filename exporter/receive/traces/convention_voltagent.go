@@ -59,7 +59,7 @@ func voltAgentOperation(operation string, found *attributes) {
 
 // detectVoltAgent recognizes agent runs, and ignores the LLM calls that their token counts include.
 // Those counts include neither failed attempts, nor titles, nor the runs of other agents.
-func detectVoltAgent(s *Step) {
+func detectVoltAgent(s *classifiedStep) {
 	if !strings.HasPrefix(s.scope, voltAgentScopes) {
 		return
 	}

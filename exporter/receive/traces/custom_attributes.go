@@ -113,17 +113,6 @@ func (s *Span) resourceOverrides(custom string) bool {
 	return s.attrs.get(custom) == nil && s.resource.attrs.get(custom) != nil
 }
 
-// copyField adds the attribute that provides a field in another list of attributes.
-func (attrs *attributes) copyField(f field, from attributes) {
-	for _, name := range from.namesOf(f) {
-		if a := from.get(name); a != nil {
-			*attrs = append(*attrs, *a)
-			attrs.add(name+customNameSuffix, from.text(name+customNameSuffix))
-			return
-		}
-	}
-}
-
 // source returns the value of a field, and the name under which the sender has sent it.
 func (attrs attributes) source(f field) (value, attribute string) {
 	for _, name := range attrs.namesOf(f) {
@@ -136,4 +125,15 @@ func (attrs attributes) source(f field) (value, attribute string) {
 		}
 	}
 	return "", ""
+}
+
+// Segment returns the span's own segment and the attribute of the span or its resource that provides it.
+func (s *Span) Segment() (value, attribute string) { return s.ownOrResource(segment, customSegment) }
+
+func (s *Span) resourceSegment() string { return TruncateName(s.resource.attrs.field(segment)) }
+
+// botVersion returns the version that the span or its resource names, or "".
+func (s *classifiedStep) botVersion() string {
+	name, _ := s.Version()
+	return TruncateName(name)
 }

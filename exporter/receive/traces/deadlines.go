@@ -24,12 +24,12 @@ const (
 // if, for example, it has no parent or its parent is in another process.
 func (n *node) isFinalRoot() bool {
 	switch {
-	case n.parent != nil, n.Span.parent == "", n.remote, n.hasRemoteParent(), n.missing != nil && n.missing.longLived:
+	case n.parent != nil, n.isRoot(), n.missing != nil && n.missing.longLived:
 		return true
 	case n.trace.voice:
 		return n.isVoiceTurn() && n.trace.conversation != ""
 	}
-	return n.attrs.flag(langfuseRoot) || n.attrs.flag(langfuseAsRoot) && n.text(chat) != ""
+	return n.isLangfuseRoot(n.chat.id != "")
 }
 
 // dueAt returns when a span that has no waiting parent stops waiting and is counted. The time is in

@@ -65,9 +65,9 @@ func TestTrailingScopeDecidesHowCachedTokensCount(t *testing.T) {
 		{"key": "gen_ai.usage.cache_read.input_tokens", "value": {"intValue": 50}}
 	]}], "scope": {"name": "openlit.instrumentation.anthropic"}}]}]}`), true)
 	require.NoError(t, err)
-	var s Step
+	var s classifiedStep
 	s.recognize(spans[0], Path{})
-	require.Equal(t, new(150.0), s.usage().input)
+	require.Equal(t, new(150.0), usageOf(&s).input)
 }
 
 func TestRepeatedProtobufMessagesAreMerged(t *testing.T) {

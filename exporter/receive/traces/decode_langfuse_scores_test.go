@@ -17,9 +17,9 @@ func interpretScore(t *testing.T, fields string) string {
 		require.ErrorAs(t, err, &why)
 		return why.Reason.String()
 	}
-	var step Step
+	var step classifiedStep
 	step.recognize(repack(t, []*Span{score.Span})[0], Path{})
-	new(scoreScales).decide([]*Step{&step})
+	new(scoreScales).decide([]*classifiedStep{&step})
 	e := step.evaluations[0]
 	if e.problem() != "" {
 		return "out of range"

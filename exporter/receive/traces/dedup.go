@@ -2,7 +2,6 @@ package traces
 
 import (
 	"slices"
-	"strings"
 	"sync"
 	"time"
 
@@ -18,8 +17,6 @@ type Deduplicator struct {
 	// HadCallsBeforeStart reports whether LLM calls of a trace were counted before StartedAt. It may be nil.
 	HadCallsBeforeStart func(trace string, ended time.Time) bool
 
-	scales scoreScales // has its own lock
-
 	mu                sync.Mutex
 	current, previous generation
 	forgotten         forgottenCalls
@@ -27,32 +24,6 @@ type Deduplicator struct {
 	spare             []seenStep
 	segments          segmentMemory
 }
-
-// relation records how a step (a classified span) relates to other spans, such as its parent and
-// its duplicates.
-type relation struct {
-	idDigest, parentDigest digest
-
-	parentStep *Step   // the parent span's step, if it is in the same request
-	duplicate  bool    // another step is counted instead of this step
-	inner      []*Step // steps in the same request that are counted instead of this step
-	outer      *Step   // the enclosing span that reports the same activity, or nil
-	twins      []*Step // duplicates from other instrumentations that do not enclose this step
-	usageTwin  digest  // ID of the usage record of this call, or of the call of this usage record
-	reported   bool    // an earlier request already produced the event for this call or agent run
-	called     bool    // the agent's LLM calls have their own spans, so its token total must not be counted again
-	turn       *turn   // the turn that the step belongs to, or nil
-	inChats    bool    // the span's service has opted in to chat metrics
-	sumOf      *Step   // an earlier LLM call whose tokens are included in this step's counts
-	depth      int     // nesting depth, counting only LLM calls, tool calls and agent runs
-	walk       int     // for cycle detection: which walk of breakCycles first visited this step; 0 if none has
-
-	segment      segmentName // from the span or its nearest ancestor that has a segment
-	segmentKnown bool        // segmentMemory.inherit has visited the step
-}
-
-// maxLevels limits how many ancestors of a span are examined.
-const maxLevels = 64
 
 // descendant summarizes a nested span. It is compared with each enclosing span, to find one that
 // reports the same LLM call, tool call or agent run.
@@ -62,23 +33,48 @@ type descendant struct {
 	byAgent           bool // there is an agent span between the nested span and the ancestor being checked
 	viaEarlierRequest bool // the walk up the parents has passed a span of an earlier request, so it may be in a cycle
 	tokens            bool
-	step              *Step // nil if the step arrived in an earlier request
+	step              *mergedStep // nil if the step arrived in an earlier request
 	delivery          *Delivery
 }
 
 // batch holds the classified spans of one request during deduplication, indexed by span ID.
 type batch struct {
 	*Deduplicator
-	steps    map[digest]*Step
+	steps    map[digest]*mergedStep
 	delivery *Delivery
+	partial  bool // other receivers may get other spans of the same traces
+}
+
+// request deduplicates the spans of a request to this receiver. The result has one step for each span, in the same order.
+func (r *Deduplicator) request(classified []*classifiedStep, from *Delivery) []*mergedStep {
+	steps := make([]*mergedStep, len(classified))
+	storage := make([]mergedStep, len(classified))
+	for i, s := range classified {
+		storage[i].classifiedStep = s
+		steps[i] = &storage[i]
+	}
+	b := batch{Deduplicator: r, delivery: from, partial: true}
+	b.deduplicate(steps)
+	return steps
+}
+
+// stream is like [Deduplicator.request] for spans from the span stream, which has the spans of all receivers.
+func (r *Deduplicator) stream(classified []*classifiedStep) []*mergedStep {
+	steps := make([]*mergedStep, len(classified))
+	for i, s := range classified {
+		steps[i] = alone(s) // allocated one by one, because a vote that waits for its turn must not keep the others in memory
+	}
+	b := batch{Deduplicator: r, delivery: alreadyStored}
+	b.deduplicate(steps)
+	return steps
 }
 
 // deduplicate marks the spans of a request that report the same LLM call, tool call or agent run as
 // another span, in the same request or an earlier one. It also passes segments on from parents to children.
-func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	b := batch{r, make(map[digest]*Step, len(steps)), from}
+func (b *batch) deduplicate(steps []*mergedStep) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.steps = make(map[digest]*mergedStep, len(steps))
 	for _, s := range steps {
 		s.idDigest, s.parentDigest = digestOf(s.id), digestOf(s.parent)
 		if s.id != "" { // spans without an ID are rejected later
@@ -90,13 +86,13 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 		s.parentStep = b.steps[s.parentDigest]
 	}
 	for _, s := range steps {
-		d := descendant{bot: s.bot, dedupKey: s.dedupKey, tokens: s.hasTokens(), step: s, delivery: from}
+		d := descendant{bot: s.bot, dedupKey: s.dedupKey, tokens: hasTokens(s), step: s, delivery: b.delivery}
 		d.call = s.kind == event.LLMCalled && !s.outsideTotals
-		if s.dedupKey != "" {
+		if s.isActivity() {
 			b.notifyAncestors(s.parentDigest, d)
 		}
-		if s.mayHaveOwnCalls() {
-			s.called = s.called || r.calledBefore(s)
+		if mayHaveOwnCalls(s) {
+			s.called = s.called || b.calledBefore(s)
 			d.call, d.byAgent = !s.outsideTotals, true
 			b.notifyAncestors(s.parentDigest, d)
 		}
@@ -104,20 +100,22 @@ func (r *Deduplicator) deduplicate(steps []*Step, from *Delivery) {
 	}
 	b.pair(steps)
 	b.pairUsageRecords(steps)
-	r.dropTotalsOfInstrumentedAgents(steps)
+	if b.partial {
+		b.dropTotalsOfInstrumentedAgents(steps)
+	}
 	markSpringSums(steps)
-	r.segments.inherit(steps)
+	b.segments.inherit(steps)
 	for _, s := range steps {
 		// Remember calls and agent runs for later requests. Also remember outgoing requests within
 		// them, because child spans from another process may refer to those as their parent.
-		if s.id != "" && (s.dedupKey != "" || s.leavesProcess() && b.hasKnownAncestor(s)) {
-			r.remember(s, from)
+		if s.id != "" && (s.isActivity() || s.leavesProcess() && b.hasKnownAncestor(s)) {
+			b.remember(s, b.delivery)
 		}
 	}
 }
 
 // recallDescendants compares a span and its ancestors with the nested spans of earlier requests.
-func (b *batch) recallDescendants(s *Step) {
+func (b *batch) recallDescendants(s *mergedStep) {
 	for _, m := range []*generation{&b.previous, &b.current} {
 		for _, d := range m.descendants[s.idDigest] {
 			if !d.delivery.failed() {
@@ -132,12 +130,11 @@ func (b *batch) recallDescendants(s *Step) {
 
 // calledBefore reports whether an agent's token counts include LLM calls that were counted before
 // the receiver started.
-func (r *Deduplicator) calledBefore(s *Step) bool {
+func (r *Deduplicator) calledBefore(s *mergedStep) bool {
 	if r.HadCallsBeforeStart == nil || s.start >= uint64(r.StartedAt.UnixNano()) {
 		return false
 	}
-	of, _, _ := strings.Cut(s.id, "/")
-	return r.HadCallsBeforeStart(of, time.Unix(0, int64(s.end)))
+	return r.HadCallsBeforeStart(s.Trace(), time.Unix(0, int64(s.end)))
 }
 
 // maxDepth limits how deeply calls and agent runs may be nested. It bounds the cost of looking up a
@@ -146,14 +143,14 @@ const maxDepth = 64
 
 // breakCycles detaches a span from its parent if the parent links form a cycle, as they can in
 // malformed traces. It also detaches spans that are nested deeper than maxDepth.
-func (b *batch) breakCycles(steps []*Step) {
-	var outwards []*Step
+func (b *batch) breakCycles(steps []*mergedStep) {
+	var outwards []*mergedStep
 	for i, s := range steps {
 		outwards = outwards[:0]
 		for ; s != nil && s.walk == 0; s = b.steps[s.parentDigest] {
 			s.walk = i + 1
 			if parent := b.steps[s.parentDigest]; parent != nil && parent.walk == s.walk {
-				s.parent, s.parentDigest = "", 0
+				s.parentDigest = 0
 			}
 			outwards = append(outwards, s)
 		}
@@ -161,11 +158,12 @@ func (b *batch) breakCycles(steps []*Step) {
 			if parent := b.steps[s.parentDigest]; parent != nil {
 				s.depth = parent.depth
 			}
-			if s.dedupKey != "" {
+			if s.isActivity() {
 				s.depth++
 			}
 			if s.depth > maxDepth {
-				s.parent, s.parentDigest, s.depth = "", 0, 0
+				s.parentDigest = 0
+				s.depth = 0
 			}
 		}
 	}
@@ -180,7 +178,7 @@ func (b *batch) notifyAncestors(id digest, d descendant) {
 			return
 		}
 		if s := b.steps[id]; s != nil {
-			if s.dedupKey != "" && s.bot == d.bot && b.absorb(s, &d) {
+			if s.isActivity() && s.bot == d.bot && b.absorb(s, &d) {
 				return
 			}
 			id = s.parentDigest
@@ -210,10 +208,10 @@ func (b *batch) notifyAncestors(id digest, d descendant) {
 // agent run and d is an LLM call, the agent's token total is not counted. If both report the same
 // call or agent run, s is marked as a duplicate. The result is true if the ancestors of s need not
 // be checked.
-func (b *batch) absorb(s *Step, d *descendant) bool {
+func (b *batch) absorb(s *mergedStep, d *descendant) bool {
 	switch {
 	case s.kind == event.AgentFinished && d.call:
-		if d.dedupKey == chatKey && d.tokens && !s.inChats {
+		if d.dedupKey == chatKey && d.tokens && b.partial {
 			b.instrumented.add(s.agentKey())
 		}
 		if s.called {
@@ -234,99 +232,21 @@ func (b *batch) absorb(s *Step, d *descendant) bool {
 
 // reportedBefore suppresses the event of span s, because span p from an earlier request has already
 // reported the same call or agent run.
-func (b *batch) reportedBefore(p *seenStep, s *Step) {
+func (b *batch) reportedBefore(p *seenStep, s *mergedStep) {
 	p.duplicateID, s.reported = s.idDigest, true
 	b.delivery.dependOn(p.delivery)
 }
 
 // hasKnownAncestor reports whether a span is nested in an LLM call, tool call or agent run.
-func (b *batch) hasKnownAncestor(s *Step) bool {
+func (b *batch) hasKnownAncestor(s *mergedStep) bool {
 	for range maxLevels {
 		parent := b.steps[s.parentDigest]
 		if parent == nil {
 			return b.lookup(s.parentDigest) != nil
 		}
-		if s = parent; s.dedupKey != "" {
+		if s = parent; s.isActivity() {
 			return true
 		}
 	}
 	return false
 }
-
-// hasOwnEvent reports whether the span is an LLM call, tool call or agent run that is counted
-// rather than dropped as a duplicate. Evaluations are not considered.
-func (s *Step) hasOwnEvent() bool {
-	for o := s; o != nil; o = o.outer {
-		if o.reported {
-			return false
-		}
-	}
-	return s.dedupKey != "" && !s.duplicate
-}
-
-// hasOwnCalls reports whether an agent's token counts come from LLM calls that have no spans.
-func (s *Step) hasOwnCalls() bool {
-	for o := s; o != nil; o = o.outer {
-		if o.called {
-			return false
-		}
-	}
-	return s.mayHaveOwnCalls()
-}
-
-// text returns the value of a field as a string. If the step's own span lacks the field, it looks
-// in the spans that duplicate it.
-func (s *Step) text(f field) string {
-	for _, name := range s.attrs.namesOf(f) {
-		if text := s.attrs.text(name); text != "" {
-			return text
-		}
-	}
-	for _, t := range s.twins {
-		if text := t.text(f); text != "" {
-			return text
-		}
-	}
-	if s.isLastWithin(s.outer) {
-		return s.outer.text(f)
-	}
-	return ""
-}
-
-// inherited returns the value of a field as a string. If the step lacks the field, it uses the
-// nearest ancestor that has it.
-func (s *Step) inherited(f field) string {
-	o := s
-	for range maxLevels {
-		if o == nil {
-			break
-		}
-		if text := o.text(f); text != "" {
-			return text
-		}
-		o = o.parentStep
-	}
-	return ""
-}
-
-// amount returns the value of a numeric field, such as a token count, ignoring values that are
-// negative or above the given maximum. If the step's own span lacks the field, it looks in the
-// spans that duplicate it. An enclosing span may hold the total of several inner calls, such as
-// retries. To count that total once, only the last inner call takes it, and only if no inner call
-// has its own value.
-func (s *Step) amount(f field, most float64) (float64, bool) {
-	if n, ok := s.ownAmount(f, most); ok {
-		return n, true
-	}
-	for _, t := range s.twins {
-		if n, ok := t.amount(f, most); ok {
-			return n, true
-		}
-	}
-	if !s.isLastWithin(s.outer) || slices.ContainsFunc(s.outer.inner, func(s *Step) bool { _, ok := s.ownAmount(f, most); return ok }) {
-		return 0, false
-	}
-	return s.outer.amount(f, most)
-}
-
-func (s *Step) isLastWithin(o *Step) bool { return o != nil && o.inner[len(o.inner)-1] == s }

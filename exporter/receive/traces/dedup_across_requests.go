@@ -1,8 +1,6 @@
 package traces
 
 import (
-	"context"
-	"errors"
 	"hash/maphash"
 	"slices"
 )
@@ -44,7 +42,7 @@ type seenStep struct {
 	calls                                   bool // the step is an agent run whose tokens were counted as an LLM call
 	delivery                                *Delivery
 	duplicateID                             digest // ID of the later span that was suppressed as a duplicate of this step
-	usageTwin                               digest // see relation.usageTwin
+	usageTwin                               digest // see mergedStep.usageTwin
 }
 
 const (
@@ -96,7 +94,7 @@ func (r *Deduplicator) lookup(id digest) *seenStep {
 }
 
 // remember records a span so that its duplicates can be detected in later requests.
-func (r *Deduplicator) remember(s *Step, from *Delivery) {
+func (r *Deduplicator) remember(s *mergedStep, from *Delivery) {
 	r.rotate()
 	if len(r.spare) == 0 {
 		r.spare = make([]seenStep, 64)
@@ -106,7 +104,7 @@ func (r *Deduplicator) remember(s *Step, from *Delivery) {
 	*p = seenStep{
 		id: s.idDigest, parent: s.parentDigest, scope: digestOf(s.scope), bot: digestOf(s.bot), dedupKey: digestOf(s.dedupKey),
 		interval: s.interval(), trace: digestOf(s.Trace()), guessed: s.guessed, usageTwin: s.usageTwin,
-		counted: s.hasOwnEvent(), tokens: s.hasTokens(), calls: s.hasOwnEvent() && s.hasOwnCalls(), delivery: from,
+		counted: s.hasOwnEvent(), tokens: hasTokens(s), calls: s.hasOwnEvent() && s.hasOwnCalls(), delivery: from,
 	}
 	repeated := r.lookup(p.id) != nil
 	r.current.spans[p.id] = p
@@ -114,10 +112,10 @@ func (r *Deduplicator) remember(s *Step, from *Delivery) {
 		return
 	}
 	r.current.hasUsageRecords = r.current.hasUsageRecords || p.guessed && p.tokens
-	if only, known := r.current.scopes[s.resource.id]; !known {
-		r.current.scopes[s.resource.id] = s.scope
+	if only, known := r.current.scopes[s.process()]; !known {
+		r.current.scopes[s.process()] = s.scope
 	} else if only != s.scope {
-		r.current.scopes[s.resource.id] = ""
+		r.current.scopes[s.process()] = ""
 	}
 	for _, key := range s.pairKeys() {
 		if key == 0 {
@@ -136,9 +134,9 @@ func (r *Deduplicator) remember(s *Step, from *Delivery) {
 
 // severalScopes reports whether the process that sent the span has also sent counted spans from
 // another instrumentation.
-func (r *Deduplicator) severalScopes(s *Step) bool {
+func (r *Deduplicator) severalScopes(s *mergedStep) bool {
 	for _, m := range []*generation{&r.previous, &r.current} {
-		if only, known := m.scopes[s.resource.id]; known && only != s.scope {
+		if only, known := m.scopes[s.process()]; known && only != s.scope {
 			return true
 		}
 	}
@@ -147,61 +145,6 @@ func (r *Deduplicator) severalScopes(s *Step) bool {
 
 // canReplace reports whether the later span s may be dropped as a duplicate of the remembered span
 // p. Each remembered span can suppress only one span ID, but does so again if that span is resent.
-func (p *seenStep) canReplace(s *Step) bool {
+func (p *seenStep) canReplace(s *mergedStep) bool {
 	return p.counted && !p.delivery.failed() && p.duplicateID.isUnsetOr(s.idDigest)
-}
-
-// Delivery tracks whether the events of one request were stored in JetStream. If a later request
-// drops a span as a duplicate of a span in this request, it must not report success until this
-// request's events are stored.
-type Delivery struct {
-	done         chan struct{}
-	stored       bool
-	dependencies map[*Delivery]bool // earlier deliveries that must succeed
-}
-
-// NewDelivery returns a delivery that is in progress.
-func NewDelivery() *Delivery {
-	return &Delivery{done: make(chan struct{})}
-}
-
-func (d *Delivery) dependOn(other *Delivery) {
-	if other != d {
-		if d.dependencies == nil {
-			d.dependencies = map[*Delivery]bool{}
-		}
-		d.dependencies[other] = true
-	}
-}
-
-func (d *Delivery) failed() bool {
-	select {
-	case <-d.done:
-		return !d.stored
-	default:
-		return false
-	}
-}
-
-// Finish records the outcome of the request and then waits for the deliveries that it depends on.
-// It returns an error if any of them failed.
-func (d *Delivery) Finish(ctx context.Context, err error) error {
-	d.stored = err == nil
-	close(d.done)
-	needs := d.dependencies
-	d.dependencies = nil // free the references, because a Delivery stays in memory long after its request
-	if err != nil {
-		return err
-	}
-	for other := range needs {
-		select {
-		case <-other.done:
-			if !other.stored {
-				return errors.New("a concurrent request that reported the same calls failed")
-			}
-		case <-ctx.Done():
-			return ctx.Err()
-		}
-	}
-	return nil
 }

@@ -39,7 +39,7 @@ func (f *forgottenCalls) add(parent parentOfCall) {
 }
 
 // wereInside reports whether a forgotten LLM call was nested in the span.
-func (f *forgottenCalls) wereInside(s *Step) bool {
+func (f *forgottenCalls) wereInside(s *mergedStep) bool {
 	if f.current == nil {
 		return false
 	}
@@ -64,8 +64,8 @@ type instrumentedAgents map[agentKey]int
 // agentKey identifies an agent. It includes the model, because an instrumentation covers only some providers.
 type agentKey struct{ bot, name, model digest }
 
-func (s *Step) agentKey() agentKey {
-	return agentKey{digestOf(s.bot), digestOf(s.agentName()), digestOf(s.text(model))}
+func (s *mergedStep) agentKey() agentKey {
+	return agentKey{digestOf(s.bot), digestOf(agentOf(s)), digestOf(s.text(model))}
 }
 
 // add records that a span of an LLM call has arrived for the agent.
@@ -78,16 +78,16 @@ func (a *instrumentedAgents) add(agent agentKey) {
 
 // addCaller records the agent that an LLM call names, whose run may go to another receiver. The run's
 // span may or may not have the model.
-func (a *instrumentedAgents) addCaller(call *Step) {
+func (a *instrumentedAgents) addCaller(call *mergedStep) {
 	name := digestOf(TruncateName(call.text(agentName)))
-	if name != 0 && call.hasTokens() {
+	if name != 0 && hasTokens(call) {
 		a.add(agentKey{digestOf(call.bot), name, digestOf(call.text(model))})
 		a.add(agentKey{digestOf(call.bot), name, 0})
 	}
 }
 
 // explainsMissingCalls reports whether the calls of a run probably went to another receiver, and counts the run.
-func (a instrumentedAgents) explainsMissingCalls(run *Step) bool {
+func (a instrumentedAgents) explainsMissingCalls(run *mergedStep) bool {
 	agent := run.agentKey()
 	runs, known := a[agent]
 	if !known {
@@ -103,14 +103,14 @@ func (a instrumentedAgents) explainsMissingCalls(run *Step) bool {
 
 // dropTotalsOfInstrumentedAgents keeps the token totals of runs from being counted if their calls are
 // probably counted elsewhere. The span stream needs no such guess, because it has the spans of all receivers.
-func (r *Deduplicator) dropTotalsOfInstrumentedAgents(steps []*Step) {
+func (r *Deduplicator) dropTotalsOfInstrumentedAgents(steps []*mergedStep) {
 	for _, s := range steps {
-		if !s.inChats && s.isChatCall() && s.parentStep == nil {
+		if s.isChatCall() && s.parentStep == nil {
 			r.instrumented.addCaller(s)
 		}
 	}
 	for _, s := range steps {
-		if !s.inChats && s.hasOwnCalls() && s.hasOwnEvent() {
+		if s.hasOwnCalls() && s.hasOwnEvent() {
 			s.called = r.instrumented.explainsMissingCalls(s)
 		}
 	}

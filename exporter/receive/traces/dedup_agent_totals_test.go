@@ -74,8 +74,8 @@ func TestSpanStreamCountsTheTotalOfEveryRunWithoutCalls(t *testing.T) {
 // forgetDetails has the effect of maxRemembered further spans, twice.
 func (r *pipeline) forgetDetails() {
 	for range 2 {
-		r.dedup.current.spans = nil
-		r.dedup.rotate()
+		r.memory.current.spans = nil
+		r.memory.rotate()
 	}
 }
 
@@ -89,7 +89,7 @@ func TestTotalIsDroppedIfItsCallsWereForgotten(t *testing.T) {
 	lostCall, lostRun := agentRunSpans("writer", 3)
 	r.lose(shop, lostCall)
 	r.forgetDetails()
-	require.Empty(t, r.dedup.previous.descendants)
+	require.Empty(t, r.memory.previous.descendants)
 
 	require.False(t, r.countsTotal(t, shop, run))
 	r.send(shop, testSpan{"sdk/2<1", 200, 209, attrMap{"trace": 2}})

@@ -14,13 +14,13 @@ import (
 func TestFullDeduplicatorNeedsLittleMemory(t *testing.T) {
 	testutil.Slow(t)
 	const rememberedPerRequest = 60
-	translator, dedup := Translator{Emit: func(*Step, *event.Event, []byte) {}}, &Deduplicator{}
+	translator, memory := Translator{Emit: func(*Step, *event.Event, []byte) {}}, &Memory{}
 	before := liveHeap()
 	for n := range 2 * maxRemembered / rememberedPerRequest {
 		spans, err := readSpans(receivetest.SpanLoad{Turns: 10}.Request(n), false)
 		require.NoError(t, err)
-		translator.Translate(spans, dedup, alreadyStored)
+		translator.Translate(spans, memory, alreadyStored)
 	}
 	require.Less(t, liveHeap()-before, int64(20<<20))
-	runtime.KeepAlive(dedup)
+	runtime.KeepAlive(memory)
 }

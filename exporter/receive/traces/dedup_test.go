@@ -65,8 +65,8 @@ func TestSpansAreForgottenAfterTwoGenerations(t *testing.T) {
 			r, others := pipeline{}, NewDelivery()
 			r.send(shop, two[0])
 			for i := range full * maxRemembered {
-				r.dedup.await(digestOf(fmt.Sprint("other ", i)), descendant{delivery: others})
-				require.LessOrEqual(t, len(r.dedup.current.spans)+len(r.dedup.current.descendants), maxRemembered)
+				r.memory.await(digestOf(fmt.Sprint("other ", i)), descendant{delivery: others})
+				require.LessOrEqual(t, len(r.memory.current.spans)+len(r.memory.current.descendants), maxRemembered)
 			}
 			r.send(shop, two[1])
 			require.Len(t, r.events, want, "%v after %d memories", two, full)
@@ -87,7 +87,7 @@ func TestRequestFailsIfItsDependencyWasNotStored(t *testing.T) {
 	r := pipeline{}
 	first, second, third := NewDelivery(), NewDelivery(), NewDelivery()
 	mark := func(d *Delivery, one testSpan) bool {
-		return r.translator().Translate(r.spans(shop, one), &r.dedup, d)[0].hasOwnEvent()
+		return r.translator().Translate(r.spans(shop, one), &r.memory, d)[0].hasOwnEvent()
 	}
 	inner, outer := testSpan{"a/2<1", 1, 8, chats}, testSpan{"b/1", 0, 9, chats}
 	require.True(t, mark(first, inner))

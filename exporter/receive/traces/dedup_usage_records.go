@@ -8,33 +8,23 @@ import (
 )
 
 // A usage record is a span that only reports the model and the tokens of an LLM call. It has no
-// known operation, so [Step.guess] takes it for a call. This file drops the records whose call has
+// known operation, so it is classified as a call. This file drops the records whose call has
 // its own span. A record without such a call is the only source of its tokens, and still counts.
 
-// interval is the time range of a span in Unix nanoseconds.
-type interval struct{ start, end uint64 }
-
-func (i interval) length() uint64 { return max(i.start, i.end) - i.start }
-
-// mayRecord reports whether a span with this time range can be the usage record of a call. A span
+// mayRecord reports whether a span with the time range i can be the usage record of a call. A span
 // that follows the call and takes more than a quarter of its time is probably another call.
-func (i interval) mayRecord(call interval) bool {
+func mayRecord(i, call interval) bool {
 	return call.start <= i.end && (i.length() <= call.length()/4 || i.start+i.length()/2 <= call.end)
 }
 
-// endGap returns the difference between the end times of two intervals.
-func (i interval) endGap(o interval) uint64 { return max(i.end, o.end) - min(i.end, o.end) }
-
-func (s *Span) interval() interval { return interval{s.start, s.end} }
-
 // pairUsageRecords finds the usage records that repeat the model and tokens of an identified LLM
 // call in the same trace. Each call is matched with at most one record.
-func (b *batch) pairUsageRecords(steps []*Step) {
-	records := filter(steps, func(s *Step) bool { return s.guessed && s.hasTokens() })
+func (b *batch) pairUsageRecords(steps []*mergedStep) {
+	records := filter(steps, func(s *mergedStep) bool { return s.guessed && hasTokens(s) })
 	if len(records) == 0 && !b.current.hasUsageRecords && !b.previous.hasUsageRecords {
 		return
 	}
-	calls := filter(steps, func(s *Step) bool { return s.kind == event.LLMCalled && !s.guessed && s.hasTokens() })
+	calls := filter(steps, func(s *mergedStep) bool { return s.kind == event.LLMCalled && !s.guessed && hasTokens(s) })
 	matchUsageRecords(records, calls)
 	for _, s := range slices.Concat(records, calls) {
 		if s.usageTwin != 0 {
@@ -48,25 +38,25 @@ func (b *batch) pairUsageRecords(steps []*Step) {
 }
 
 // matchUsageRecords marks each record as a duplicate of the matching call that ends closest to it.
-func matchUsageRecords(records, calls []*Step) {
+func matchUsageRecords(records, calls []*mergedStep) {
 	type usageKey struct {
 		trace, bot    string
 		input, output float64
 	}
-	usageOf := func(s *Step) usageKey {
-		in, _ := s.tokens(input)
-		out, _ := s.tokens(output)
+	keyOf := func(s *mergedStep) usageKey {
+		in, _ := s.amount(input)
+		out, _ := s.amount(output)
 		return usageKey{s.Trace(), s.bot, in, out}
 	}
-	slices.SortFunc(records, func(a, b *Step) int { return cmp.Or(cmp.Compare(a.end, b.end), cmp.Compare(a.id, b.id)) })
-	slices.SortFunc(calls, func(a, b *Step) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
-	started := map[usageKey][]*Step{}
+	slices.SortFunc(records, func(a, b *mergedStep) int { return cmp.Or(cmp.Compare(a.end, b.end), cmp.Compare(a.id, b.id)) })
+	slices.SortFunc(calls, func(a, b *mergedStep) int { return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id)) })
+	started := map[usageKey][]*mergedStep{}
 	for _, record := range records {
 		for ; len(calls) > 0 && calls[0].start <= record.end; calls = calls[1:] {
-			key := usageOf(calls[0])
+			key := keyOf(calls[0])
 			started[key] = append(started[key], calls[0])
 		}
-		if call := record.recordedCall(started[usageOf(record)]); call != nil {
+		if call := record.recordedCall(started[keyOf(record)]); call != nil {
 			call.addTwin(record)
 			call.usageTwin, record.usageTwin = record.idDigest, call.idDigest
 		}
@@ -75,10 +65,10 @@ func matchUsageRecords(records, calls []*Step) {
 
 // recordedCall returns the call whose usage s records, or nil. It examines only the last maxPerKey
 // calls.
-func (s *Step) recordedCall(calls []*Step) (nearest *Step) {
+func (s *mergedStep) recordedCall(calls []*mergedStep) (nearest *mergedStep) {
 	at, models := s.interval(), s.modelNames()
 	for _, call := range calls[max(0, len(calls)-maxPerKey):] {
-		if call.usageTwin.isUnsetOr(s.idDigest) && at.mayRecord(call.interval()) &&
+		if call.usageTwin.isUnsetOr(s.idDigest) && mayRecord(at, call.interval()) &&
 			(nearest == nil || at.endGap(call.interval()) < at.endGap(nearest.interval())) &&
 			slices.ContainsFunc(call.modelNames(), func(name string) bool { return slices.Contains(models, name) }) {
 			nearest = call
@@ -89,7 +79,7 @@ func (s *Step) recordedCall(calls []*Step) (nearest *Step) {
 
 // earlierUsageTwin returns the call that the record s repeats, or the record that repeats the call
 // s, from an earlier request. It returns nil if there is none.
-func (b *batch) earlierUsageTwin(s *Step) (nearest *seenStep) {
+func (b *batch) earlierUsageTwin(s *mergedStep) (nearest *seenStep) {
 	key, trace, at := s.contentKey(), digestOf(s.Trace()), s.interval()
 	for _, name := range s.modelNames() {
 		key.value = name
@@ -106,17 +96,17 @@ func (b *batch) earlierUsageTwin(s *Step) (nearest *seenStep) {
 
 // canPairUsage reports whether two spans with the same trace, model and tokens are a call and its
 // usage record, in either order.
-func (p *seenStep) canPairUsage(s *Step) bool {
+func (p *seenStep) canPairUsage(s *mergedStep) bool {
 	record, call := s.interval(), p.interval
 	if p.guessed {
 		record, call = call, record
 	}
-	return p.guessed != s.guessed && p.usageTwin.isUnsetOr(s.idDigest) && !p.delivery.failed() && record.mayRecord(call)
+	return p.guessed != s.guessed && p.usageTwin.isUnsetOr(s.idDigest) && !p.delivery.failed() && mayRecord(record, call)
 }
 
 // modelNames returns the names of the requested model and the model that responded, in the form
 // that a pairKey uses.
-func (s *Step) modelNames() (names []string) {
+func (s *mergedStep) modelNames() (names []string) {
 	for _, f := range []field{model, responseModel} {
 		if name := modelOnly(s.text(f)); name != "" && !slices.Contains(names, name) {
 			names = append(names, name)

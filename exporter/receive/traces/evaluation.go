@@ -11,7 +11,7 @@ import (
 // evaluation is a judgment of a bot's reply, made by a user or by an automatic evaluator.
 type evaluation struct {
 	name, label string
-	response    key // hash of the ID of the evaluated response; 0 if there is none
+	response    string // ID of the evaluated response; may be empty
 
 	byUser           bool    // the evaluation is feedback from the user
 	value            float64 // the score as it was sent
@@ -102,9 +102,7 @@ func evaluations(attrs attributes) (found []evaluation) {
 			e.value, e.hasValue = attrs.number(of + ".score")
 		}
 		e.readRange(attrs, of)
-		if id := attrs.text(responseIDAttribute); id != "" {
-			e.response = keyOf(id)
-		}
+		e.response = attrs.text(responseIDAttribute)
 		found = append(found, e)
 	}
 	return found
@@ -114,13 +112,13 @@ func evaluations(attrs attributes) (found []evaluation) {
 var starName = regexp.MustCompile(`^(?:enduser|user|customer)?(?:explicit)?(?:csat|stars|starrating)(?:score|rating)?$`)
 
 // interpretScoreNames marks the ratings whose name implies their scale.
-func (s *Step) interpretScoreNames() {
+func (s *classifiedStep) interpretScoreNames() {
 	for i := range s.evaluations {
 		e := &s.evaluations[i]
-		if s.isScore() { // the decoder has already judged whether the name stands for a user's rating
+		if s.IsScore() { // the decoder has already judged whether the name stands for a user's rating
 			e.byUser = s.attrs.text(evaluationAnnotator) == humanAnnotator
 		}
-		if e.byUser || s.isScore() {
+		if e.byUser || s.IsScore() {
 			e.namedAsStars = starName.MatchString(separators.Replace(strings.ToLower(e.name)))
 		}
 	}
@@ -211,3 +209,8 @@ func (e *evaluation) problem() string {
 	least, most := e.scoreRange()
 	return fmt.Sprintf("the score %v of %q is outside its assumed scale of %v to %v; %s", e.value, e.name, least, most, remedy)
 }
+
+const responseIDAttribute = "gen_ai.response.id"
+
+// onlyEvaluates reports whether the step reports evaluations and nothing else.
+func (s *classifiedStep) onlyEvaluates() bool { return s.evaluationOnly && s.dedupKey == "" }

@@ -140,3 +140,10 @@ func (w *jsonWriter) number(name string, v *float64) {
 		w.dst = append(w.dst, text...)
 	}
 }
+
+func optional(n float64, ok bool) *float64 {
+	if !ok {
+		return nil
+	}
+	return &n
+}

@@ -22,7 +22,7 @@ func TestVersionIsCarriedWithoutChangingTheEventsIdentity(t *testing.T) {
 		}}
 		chats := NewTurnAssembler()
 		chats.Add(repack(t, (&pipeline{}).spans(resource, turn)), Path{}, 0)
-		translator.TranslateCompleted(chats.Complete(int64(2*GracePeriod), HandoverToolMatcher(nil)), &Deduplicator{})
+		translator.TranslateCompleted(chats.Complete(int64(2*GracePeriod), HandoverToolMatcher(nil)), &Memory{})
 		return versions, ids
 	}
 	versions, ids := translate(attrMap{"service.name": "shop", "service.version": "1.4.0"})

@@ -9,7 +9,7 @@ const maxPendingVotes = 5000
 // vote is a user's feedback on a reply: thumbs up, thumbs down or a CSAT rating. It can also be any
 // Langfuse score, because scores wait for their turn in the same way.
 type vote struct {
-	step        *Step
+	step        *chatStep
 	index       int // index into step.evaluations
 	arrivedAt   int64
 	turn        *turn  // the rated turn, or nil if it is unknown
@@ -65,7 +65,7 @@ func (c *TurnAssembler) resolveVotes(w *Completed, roots []*node) (ready []vote)
 		}
 	}
 	for len(p.list) > maxPendingVotes || len(p.list) > 0 && p.list[0].timeout() <= c.now {
-		if s := p.list[0].step; !s.isScore() || s.scope != scoreDeletionScope { // deleting a score that is not a known vote has no effect
+		if !p.list[0].step.isScoreDeletion() { // deleting a score that is not a known vote has no effect
 			ready = append(ready, p.list[0])
 		}
 		p.list[0], p.list = vote{}, p.list[1:]
@@ -75,7 +75,7 @@ func (c *TurnAssembler) resolveVotes(w *Completed, roots []*node) (ready []vote)
 
 // matchVote finds the turn of a vote, and reports whether it is known.
 func (c *TurnAssembler) matchVote(v *vote) bool {
-	if v.step.isScore() {
+	if v.step.IsScore() {
 		return c.matchScore(v)
 	}
 	// The response ID comes first, because a vote can be recorded during a later turn.
@@ -93,21 +93,21 @@ func (p *pendingVotes) postpone(v vote) {
 	for _, id := range v.step.ratedSpans() {
 		p.awaited[traceKey(id)] = true
 	}
-	if id := v.step.evaluations[v.index].response; id != 0 {
-		p.awaited[id] = true
+	if id := v.step.evaluations[v.index].response; id != "" {
+		p.awaited[keyOf(id)] = true
 	}
-	if v.step.isScore() && len(v.step.links) == 0 {
-		p.awaited[keyOf(v.step.attrs.text(scoreSession))] = true
+	if v.step.IsScore() && len(v.step.links) == 0 {
+		p.awaited[keyOf(v.step.scoredSession())] = true
 	}
 }
 
 // ratedSpans returns the IDs of the spans that a feedback span may refer to.
-func (s *Step) ratedSpans() []string { return append(slices.Clip(s.links), s.parent) }
+func (s *chatStep) ratedSpans() []string { return append(slices.Clip(s.links), s.parent) }
 
 // ratedTurn returns the turn that a feedback span refers to through a link or its parent span. A
 // span without links falls back to the turn in which it was recorded. The result is nil if the turn
 // is unknown.
-func (c *TurnAssembler) ratedTurn(s *Step) *turn {
+func (c *TurnAssembler) ratedTurn(s *chatStep) *turn {
 	for _, id := range s.ratedSpans() {
 		t := c.traces[traceKey(id)]
 		if t == nil {

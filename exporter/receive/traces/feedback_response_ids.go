@@ -3,15 +3,13 @@ package traces
 // The GenAI conventions let an evaluation name the evaluated reply by gen_ai.response.id if the ID of
 // the reply's span is not available.
 
-const responseIDAttribute = "gen_ai.response.id"
-
 // response identifies a response of an LLM. It includes the bot, because some local model servers
 // generate short IDs that repeat.
 type response struct{ bot, id key }
 
 // indexResponses records the turns of the responses in the given steps. It reports whether a pending
 // vote refers to any of them. An entry is removed together with the trace of its turn.
-func (c *TurnAssembler) indexResponses(steps []*Step) (awaited bool) {
+func (c *TurnAssembler) indexResponses(steps []*chatStep) (awaited bool) {
 	for _, s := range steps {
 		if s.turn == nil || s.onlyEvaluates() {
 			continue
@@ -39,16 +37,15 @@ func (c *TurnAssembler) forgetResponses(t *traceTree) {
 	}
 }
 
-// onlyEvaluates reports whether the step reports evaluations and nothing else.
-func (s *Step) onlyEvaluates() bool { return s.evaluationOnly && s.dedupKey == "" }
-
 // turnOfResponse returns the turn whose response the step's evaluation with the given index names, or
 // nil. A service without turns of its own, such as a feedback API, can name a response of any bot.
-func (c *TurnAssembler) turnOfResponse(s *Step, index int) (found *turn) {
-	id, bots := s.evaluations[index].response, c.votes.scores.bots
-	if id == 0 {
+func (c *TurnAssembler) turnOfResponse(s *chatStep, index int) (found *turn) {
+	named := s.evaluations[index].response
+	if named == "" {
 		return nil
 	}
+	id := keyOf(named)
+	bots := c.votes.scores.bots
 	if own := c.responses[response{keyOf(s.bot), id}]; own != nil || bots[s.bot] {
 		return own
 	}
@@ -65,7 +62,7 @@ func (c *TurnAssembler) turnOfResponse(s *Step, index int) (found *turn) {
 
 // attachEvaluations assigns automatic evaluations to the turns whose responses they name, so that their
 // events get the turn's chat and channel. Unlike votes, they do not wait for the turn.
-func (c *TurnAssembler) attachEvaluations(steps []*Step) {
+func (c *TurnAssembler) attachEvaluations(steps []*chatStep) {
 	for _, s := range steps {
 		if s.turn == nil && s.onlyEvaluates() && len(s.evaluations) > 0 && !s.evaluations[0].byUser {
 			s.turn = c.turnOfResponse(s, 0)

@@ -69,7 +69,7 @@ func TestTurnChannelDefaults(t *testing.T) {
 		voice bool
 		want  string
 	}{{"", false, "web"}, {"", true, "voice"}, {"kiosk", false, "kiosk"}, {"phone", true, "phone"}} {
-		root := &node{Step: &Step{Span: &Span{resource: newResource(nil)}, channel: c.named}, trace: &traceTree{voice: c.voice}}
+		root := &node{chatStep: newChatStep(&classifiedStep{Span: &Span{resource: newResource(nil)}, channel: c.named}), trace: &traceTree{voice: c.voice}}
 		root.survey()
 		require.Equal(t, c.want, newTurn(root, conversation{}).origin.Value().channel)
 	}

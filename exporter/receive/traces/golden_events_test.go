@@ -116,12 +116,12 @@ func TestRecordedInstrumentationsProduceGoldenEvents(t *testing.T) {
 	got := map[string][]string{}
 	for name, requests := range recordedInstrumentations(t) {
 		got[name] = nil // a recording without events must be compared too
-		var dedup Deduplicator
+		var memory Memory
 		translator := Translator{Emit: func(_ *Step, _ *event.Event, payload []byte) { got[name] = append(got[name], formatEvent(payload)) }}
 		for _, request := range requests {
 			spans, err := readSpans(request, true)
 			require.NoError(t, err)
-			translator.Translate(spans, &dedup, alreadyStored)
+			translator.Translate(spans, &memory, alreadyStored)
 		}
 	}
 	requireEvents(t, "testdata/instrumentations.txtar", got)

@@ -3,6 +3,8 @@ package traces
 import (
 	"slices"
 	"strings"
+	"unicode"
+	"unicode/utf8"
 )
 
 // toolCallWords lists the words that can accompany a tool's name in the name of its span. Any other
@@ -21,7 +23,7 @@ func (s *Span) namedTool() (name, attribute string) {
 
 // isNamedAfterTool reports whether the span names a tool in an attribute, and its own name describes
 // a call to that tool. Examples are "search", "Tool: search" and "acme.tool.search".
-func (s *Step) isNamedAfterTool() bool {
+func (s *classifiedStep) isNamedAfterTool() bool {
 	name, _ := s.namedTool()
 	at := strings.LastIndex(s.name, name)
 	if name == "" || at < 0 {
@@ -37,10 +39,36 @@ func (s *Step) isNamedAfterTool() bool {
 
 // UnrecognizedToolAttribute returns the attribute in which the span names a tool, if nothing
 // identifies the span's operation. Otherwise, it returns "".
-func (s *Step) UnrecognizedToolAttribute() string {
+func (s *classifiedStep) UnrecognizedToolAttribute() string {
 	if s.known {
 		return ""
 	}
 	_, attribute := s.namedTool()
 	return attribute
+}
+
+// toolWords splits a name into lower-case words. For each word, it also reports whether the word
+// follows the separator of a namespace, such as "." or "__".
+func toolWords(name string) (words []string, qualified []bool) {
+	begin, end, previous := -1, 0, ' '
+	endWord := func(at int) {
+		if begin >= 0 {
+			separator := name[end:begin]
+			words = append(words, strings.ToLower(name[begin:at]))
+			qualified = append(qualified, strings.ContainsAny(separator, ".:/-") || strings.Contains(separator, "__"))
+			begin, end = -1, at
+		}
+	}
+	for i, r := range name {
+		inWord := unicode.IsLetter(r) || unicode.IsDigit(r)
+		next, _ := utf8.DecodeRuneInString(name[min(i+utf8.RuneLen(r), len(name)):])
+		if !inWord || unicode.IsUpper(r) && (!unicode.IsUpper(previous) || unicode.IsLower(next)) {
+			endWord(i)
+		}
+		if previous = r; inWord && begin < 0 {
+			begin = i
+		}
+	}
+	endWord(len(name))
+	return words, qualified
 }

@@ -3,8 +3,6 @@ package traces
 import (
 	"slices"
 	"strings"
-	"unicode"
-	"unicode/utf8"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
@@ -56,32 +54,6 @@ func HandoverToolMatcher(tools []string) func(tool string) bool {
 	}
 }
 
-// toolWords splits a name into lower-case words. For each word, it also reports whether the word
-// follows the separator of a namespace, such as "." or "__".
-func toolWords(name string) (words []string, qualified []bool) {
-	begin, end, previous := -1, 0, ' '
-	endWord := func(at int) {
-		if begin >= 0 {
-			separator := name[end:begin]
-			words = append(words, strings.ToLower(name[begin:at]))
-			qualified = append(qualified, strings.ContainsAny(separator, ".:/-") || strings.Contains(separator, "__"))
-			begin, end = -1, at
-		}
-	}
-	for i, r := range name {
-		inWord := unicode.IsLetter(r) || unicode.IsDigit(r)
-		next, _ := utf8.DecodeRuneInString(name[min(i+utf8.RuneLen(r), len(name)):])
-		if !inWord || unicode.IsUpper(r) && (!unicode.IsUpper(previous) || unicode.IsLower(next)) {
-			endWord(i)
-		}
-		if previous = r; inWord && begin < 0 {
-			begin = i
-		}
-	}
-	endWord(len(name))
-	return words, qualified
-}
-
 // botState holds what the assembler has learned about a bot's instrumentation.
 type botState struct {
 	hasToolSpans bool
@@ -117,14 +89,14 @@ func (c *TurnAssembler) stateOf(bot string) *botState {
 // handover is a turn's request for a human agent.
 type handover struct {
 	turn *turn
-	step *Step
+	step *chatStep
 	at   uint64
 }
 
 // findHandovers adds the handover requests of the counted spans to w, at most one per turn. It
 // prefers the span of the tool to the model's request for the tool.
 func (c *TurnAssembler) findHandovers(done []*node, w *Completed, isHandoverTool func(tool string) bool) {
-	add := func(t *turn, s *Step, at uint64) {
+	add := func(t *turn, s *chatStep, at uint64) {
 		if !t.handoverRequested {
 			t.handoverRequested, c.stateOf(t.conversation.bot).lastHandover = true, t.start
 			w.handovers = append(w.handovers, handover{t, s, at})
@@ -133,13 +105,13 @@ func (c *TurnAssembler) findHandovers(done []*node, w *Completed, isHandoverTool
 	var stray []*node
 	for _, n := range done {
 		switch {
-		case n.kind != event.ToolCalled || !isHandoverTool(n.toolName()):
+		case n.kind != event.ToolCalled || !isHandoverTool(toolOf(n)):
 		case n.turn != nil:
-			add(n.turn, n.Step, n.start)
+			add(n.turn, n.chatStep, n.start)
 		default:
 			state := c.stateOf(n.bot)
 			state.earlyHandovers = slices.Delete(state.earlyHandovers, 0, max(0, len(state.earlyHandovers)+1-maxEarlyHandovers))
-			state.earlyHandovers = append(state.earlyHandovers, earlyHandover{n.trace.key, keyOf(n.text(chat)), n.start})
+			state.earlyHandovers = append(state.earlyHandovers, earlyHandover{n.trace.key, keyOf(n.chat.id), n.start})
 			stray = append(stray, n)
 		}
 	}
@@ -149,17 +121,17 @@ func (c *TurnAssembler) findHandovers(done []*node, w *Completed, isHandoverTool
 		}
 		state := c.stateOf(n.bot)
 		if i := slices.IndexFunc(state.earlyHandovers, n.turnEncloses); i >= 0 {
-			add(n.turn, n.Step, state.earlyHandovers[i].at)
+			add(n.turn, n.chatStep, state.earlyHandovers[i].at)
 			state.earlyHandovers = slices.Delete(state.earlyHandovers, i, i+1)
 		}
 	}
 	for _, n := range done {
 		switch {
 		case n.turn == nil || n.kind != event.LLMCalled:
-		case slices.ContainsFunc(n.toolNames(requestedToolsAttribute), isHandoverTool):
-			add(n.turn, n.Step, n.end)
+		case slices.ContainsFunc(n.requestedTools(), isHandoverTool):
+			add(n.turn, n.chatStep, n.end)
 		case slices.ContainsFunc(n.ranTools, isHandoverTool):
-			add(n.turn, n.Step, n.start)
+			add(n.turn, n.chatStep, n.start)
 		}
 	}
 	for _, n := range stray { // a turn at about that time may have counted the handover in another way

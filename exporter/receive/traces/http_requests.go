@@ -1,11 +1,6 @@
 package traces
 
-import (
-	"slices"
-	"strings"
-
-	trace "go.opentelemetry.io/proto/otlp/trace/v1"
-)
+import "slices"
 
 // httpRequest is an HTTP server span. A request has at most one turn per conversation.
 type httpRequest struct {
@@ -23,18 +18,16 @@ type httpRequest struct {
 // starts long after the request and its own parent have ended has merely inherited their context.
 func (n *node) enclosingRequest() *httpRequest {
 	if n.isRequest() {
-		id, idAttribute := n.Conversation()
-		_, userAttribute := n.UserID()
 		return &httpRequest{
-			key: n.key, trace: n.trace.key, end: n.end, conversation: keyOf(id), endpoint: n.ownName, hasCaller: n.Span.parent != "",
-			idAttribute: idAttribute, userAttribute: userAttribute,
+			key: n.key, trace: n.trace.key, end: n.end, conversation: keyOf(n.chat.id), endpoint: n.ownName, hasCaller: n.Span.parent != "",
+			idAttribute: n.chat.attribute, userAttribute: n.user.attribute,
 		}
 	}
 	if n.parent == nil || n.parent.request == nil {
 		return nil
 	}
 	end := n.parent.request.end
-	if n.parent.Step != nil {
+	if n.parent.chatStep != nil {
 		end = max(end, n.parent.end)
 	}
 	if n.start >= end+minUserPause {
@@ -56,31 +49,8 @@ func (r *httpRequest) servesApplication(t *turn) bool {
 	return r != nil && r.endpoint != modelEndpoint && (!r.hasCaller || r.trace != t.trace)
 }
 
-const switchingProtocols = "101" // HTTP status of a WebSocket upgrade
-
-// isRequest reports whether the span is an HTTP server span for a single request. Server spans
-// without a method, or with a WebSocket upgrade, represent long-lived connections.
-func (s *Span) isRequest() bool {
-	return s.spanKind == trace.Span_SPAN_KIND_SERVER && !s.isUpgrade() &&
-		(s.attrs.get("http.request.method") != nil || s.attrs.get("http.method") != nil || s.attrs.get("method") != nil)
-}
-
-func (s *Span) isUpgrade() bool {
-	return s.attrs.text("http.response.status_code") == switchingProtocols || s.attrs.text("http.status_code") == switchingProtocols
-}
-
-// isSocketMessage reports whether the span sends or receives one message of a WebSocket.
-func (s *Span) isSocketMessage() bool {
-	return strings.HasPrefix(s.attrs.text("asgi.event.type"), "websocket.")
-}
-
 // isConnection reports whether the span covers a whole WebSocket connection.
 func (n *node) isConnection() bool {
-	return n.spanKind == trace.Span_SPAN_KIND_SERVER &&
-		(n.isUpgrade() || slices.ContainsFunc(n.children, func(child *node) bool { return child.Step != nil && child.isSocketMessage() }))
-}
-
-// hasRemoteParent reports whether the span's kind implies that its parent is in another process.
-func (s *Span) hasRemoteParent() bool {
-	return s.spanKind == trace.Span_SPAN_KIND_SERVER || s.spanKind == trace.Span_SPAN_KIND_CONSUMER
+	return n.isServer() &&
+		(n.isUpgrade() || slices.ContainsFunc(n.children, func(child *node) bool { return child.chatStep != nil && child.isSocketMessage() }))
 }

@@ -99,7 +99,7 @@ func TestWrongClockKeepsResponseTimesAndOrder(t *testing.T) {
 			translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) {
 				got = append(got, fmt.Sprint(e.Kind, " ", time.Unix(0, e.Time).Sub(end)))
 			}}
-			translator.TranslateCompleted(completed, &Deduplicator{})
+			translator.TranslateCompleted(completed, &Memory{})
 			require.Equal(t, []string{"message.user -12s", "llm.called -10s", "message.bot -9s", "message.user -2s", "message.bot 0s"}, got)
 		})
 	}

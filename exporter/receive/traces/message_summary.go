@@ -246,3 +246,9 @@ func (s *Span) toolNames(attribute string) []string {
 	}
 	return strings.SplitN(text, "\n", maxToolNames)
 }
+
+// requestedTools returns the tools that an LLM call has requested, if its response is recorded.
+func (s *Span) requestedTools() []string { return s.toolNames(requestedToolsAttribute) }
+
+// answeredTools returns the tools whose results end the input of an LLM call, if that input is recorded.
+func (s *Span) answeredTools() []string { return s.toolNames(answeredToolsAttribute) }

@@ -19,7 +19,7 @@ type minimizer struct {
 	events []spanEvent
 	// trial and step are scratch space for classify.
 	trial Span
-	step  Step
+	step  classifiedStep
 }
 
 // minimize returns a copy of s that produces the same events. The copy is valid until the next call.
@@ -70,7 +70,7 @@ func (m *minimizer) usesName(s *Span) bool {
 	return named.known && named != m.classify(s, "") // only the code that recognizes a span reads its name
 }
 
-// classification holds the results of [Step.recognize] that can depend on the span's name.
+// classification holds the results of [classifiedStep.recognize] that can depend on the span's name.
 type classification struct {
 	activity
 	dedupKey   string // includes the name of the tool or agent

@@ -24,7 +24,7 @@ func repack(t testing.TB, spans []*Span) []*Span {
 
 // chatEvents returns the events and rejections that the spans produce if chats are enabled. It modifies the spans.
 func chatEvents(spans []*Span) (lines []string) {
-	chats, dedup := NewTurnAssembler(), &Deduplicator{}
+	chats, memory := NewTurnAssembler(), &Memory{}
 	translator := Translator{
 		Emit: func(s *Step, _ *event.Event, payload []byte) {
 			lines = append(lines, fmt.Sprint(string(payload), s.PricingDetails()))
@@ -33,7 +33,7 @@ func chatEvents(spans []*Span) (lines []string) {
 	}
 	chats.Add(spans, Path{}, 1_800_000_000e9)
 	for at, more := chats.NextDeadline(); more; at, more = chats.NextDeadline() {
-		translator.TranslateCompleted(chats.Complete(at, HandoverToolMatcher(HandoverTools)), dedup)
+		translator.TranslateCompleted(chats.Complete(at, HandoverToolMatcher(HandoverTools)), memory)
 	}
 	slices.Sort(lines)
 	return lines

@@ -28,7 +28,7 @@ type outcome struct {
 // readOutcome derives the outcome from the span's error.type, its exceptions and its status. If there
 // are several exceptions, the last decides whether the span ended by control flow, because the
 // earlier exceptions were caught.
-func (s *Step) readOutcome() {
+func (s *classifiedStep) readOutcome() {
 	var lastType string
 	var lastCause cause
 	for _, e := range s.events {
@@ -59,18 +59,18 @@ func (s *Step) readOutcome() {
 	}
 }
 
-func (s *Step) endByControlFlow(c cause) { s.outcome = outcome{controlFlow: true, cause: c} }
+func (s *classifiedStep) endByControlFlow(c cause) { s.outcome = outcome{controlFlow: true, cause: c} }
 
 // hasUnexplainedError reports whether the span is marked as failed without a type, an exception or
 // a known cause.
-func (s *Step) hasUnexplainedError() bool {
+func (s *classifiedStep) hasUnexplainedError() bool {
 	return s.errorName == otherError && !s.raised && s.cause == ""
 }
 
 // unwindTime is the longest time that an exception takes to pass from a span to the enclosing spans.
 const unwindTime = uint64(time.Second)
 
-func endTogether(a, b *Step) bool { return max(a.end, b.end)-min(a.end, b.end) <= unwindTime }
+func endTogether(a, b *classifiedStep) bool { return max(a.end, b.end)-min(a.end, b.end) <= unwindTime }
 
 // reconcileOutcomes corrects the outcomes that a span alone does not reveal, using the spans that
 // ended together with it:
@@ -78,19 +78,19 @@ func endTogether(a, b *Step) bool { return max(a.end, b.end)-min(a.end, b.end) <
 //   - A canceled span has failed if an enclosing span timed out.
 //   - An unexplained error is control flow if an enclosing span was canceled.
 //   - An unexplained error is control flow if a nested span ended by control flow, and no nested span failed later.
-func reconcileOutcomes(steps []*Step) {
-	if !slices.ContainsFunc(steps, func(s *Step) bool { return s.controlFlow }) {
+func reconcileOutcomes(steps []*classifiedStep) {
+	if !slices.ContainsFunc(steps, func(s *classifiedStep) bool { return s.controlFlow }) {
 		return
 	}
-	byID := make(map[string]*Step, len(steps))
+	byID := make(map[string]*classifiedStep, len(steps))
 	for _, s := range steps {
 		if s.id != "" {
 			byID[s.id] = s
 		}
 	}
 	// ancestors returns the enclosing spans that ended together with s, from the inside out.
-	var buffer []*Step
-	ancestors := func(s *Step) []*Step {
+	var buffer []*classifiedStep
+	ancestors := func(s *classifiedStep) []*classifiedStep {
 		buffer = buffer[:0]
 		for o := byID[s.parent]; o != nil && len(buffer) < maxLevels && endTogether(s, o); o = byID[o.parent] {
 			buffer = append(buffer, o)
@@ -98,7 +98,7 @@ func reconcileOutcomes(steps []*Step) {
 		return buffer
 	}
 	for _, s := range steps {
-		if s.hasUnexplainedError() && slices.ContainsFunc(ancestors(s), func(o *Step) bool { return o.cause == canceled }) {
+		if s.hasUnexplainedError() && slices.ContainsFunc(ancestors(s), func(o *classifiedStep) bool { return o.cause == canceled }) {
 			s.endByControlFlow(canceled)
 		}
 	}
@@ -113,7 +113,7 @@ func reconcileOutcomes(steps []*Step) {
 			}
 		}
 	}
-	lastNested := map[*Step]*Step{} // for each unexplained error, the last nested span that could explain it
+	lastNested := map[*classifiedStep]*classifiedStep{} // for each unexplained error, the last nested span that could explain it
 	for _, s := range steps {
 		if !s.controlFlow && (s.errorName == "" || s.hasUnexplainedError() && s.kind != event.LLMCalled) {
 			continue
@@ -131,60 +131,17 @@ func reconcileOutcomes(steps []*Step) {
 	}
 }
 
-// reconcileTree applies [reconcileOutcomes] to a span and its waiting descendants.
-func reconcileTree(root *node) {
-	var steps []*Step
-	var collect func(*node)
-	collect = func(n *node) {
-		steps = append(steps, n.Step)
-		for _, child := range n.children {
-			if !child.counted {
-				collect(child)
-			}
-		}
-	}
-	collect(root)
-	reconcileOutcomes(steps)
+// Succeeded reports whether the step ran to its end, without an error and without being canceled or interrupted.
+func (s *classifiedStep) Succeeded() bool { return s.errorName == "" && !s.controlFlow }
+
+// endedWithError reports whether the span itself records a failure.
+func (s *classifiedStep) endedWithError() bool {
+	raisedInLangSmith := s.raised && s.attrs.text(langSmith.attribute) != "" // LangSmith always sets the status to OK
+	return s.errorName != "" || raisedInLangSmith
 }
 
-// hasOutput reports whether the span shows that a model has produced output. A stream that is
-// canceled usually has no token counts, but it may have the time of its first chunk or the text so far.
-func (s *Step) hasOutput() bool {
-	outputTokens, _ := s.tokens(output)
-	seconds, _ := s.amount(firstChunk, event.MaxSeconds)
-	milliseconds, _ := s.amount(firstChunkMillis, event.MaxSeconds*1000)
-	hasFirstChunk := seconds > 0 || milliseconds > 0
-	ranToEnd := s.Succeeded() && s.hasFinalAnswer()
-	return outputTokens > 0 || hasFirstChunk || ranToEnd || s.attrs.flag(hasReplyAttribute)
-}
+// wasCanceled reports whether the span ended because the user pressed stop or disconnected.
+func (s *classifiedStep) wasCanceled() bool { return s.cause == canceled }
 
-// minHangTime is how long a canceled LLM call must have gone without a response to count as failed.
-const minHangTime = 10 * time.Second
-
-// hasHung reports whether an LLM call was canceled after a long wait without any response. Some SDKs,
-// such as OpenAI's for JavaScript, report a timeout in the same words as a user's stop.
-func (s *Step) hasHung() bool {
-	if s.kind != event.LLMCalled || s.cause != canceled || s.duration() < minHangTime {
-		return false
-	}
-	return !s.hasResponse()
-}
-
-// hasResponse reports whether the span, or a nested span for the same call, shows that the provider has begun to respond.
-func (s *Step) hasResponse() bool {
-	return s.hasOutput() || s.text(responseID) != "" || slices.ContainsFunc(s.inner, (*Step).hasResponse)
-}
-
-// reportedError returns the error for the step's event. An LLM call without tokens or an error takes
-// the error of a span that duplicates it, because some frameworks, such as BeeAI, mark only the
-// outer of two spans as failed. If the call has tokens, the model responded and the error is the
-// framework's own.
-func (s *Step) reportedError() string {
-	if s.hasHung() {
-		return string(timedOut)
-	}
-	if s.errorName != "" || s.controlFlow || s.kind != event.LLMCalled || s.hasTokens() || !s.isLastWithin(s.outer) {
-		return s.errorName
-	}
-	return s.outer.reportedError()
-}
+// hasStatusOK reports whether the sender has set the span's status to OK.
+func (s *Span) hasStatusOK() bool { return s.status == trace.Status_STATUS_CODE_OK }

@@ -152,7 +152,7 @@ func TestOutcomeDependsOnEnclosingAndNestedSpans(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want+map[bool]string{true: ", answered", false: ", unanswered"}[c.answered], outcomesInChat(t, c.spans...))
 			var r pipeline
-			r.translator().Translate(spansWithStatus(c.spans), &r.dedup, alreadyStored)
+			r.translator().Translate(spansWithStatus(c.spans), &r.memory, alreadyStored)
 			require.Equal(t, c.want, outcomes(r.events), "without chats")
 		})
 	}

@@ -42,9 +42,9 @@ var frameworks = []string{"agno", "langchain", "langgraph", "llamaindex", "stran
 
 // providerOf returns the provider that served an LLM call. If the span does not name it, providerOf
 // infers it from the model.
-func (s *Step) providerOf(model string) string {
-	name := TruncateName(NormalizeProvider(s.text(provider)))
-	if name == "" || name == strings.ToLower(s.resource.attrs.text("service.name")) || slices.Contains(frameworks, name) {
+func providerOf(v view, model string) string {
+	name := TruncateName(NormalizeProvider(v.text(provider)))
+	if name == "" || name == strings.ToLower(v.step().resource.attrs.text("service.name")) || slices.Contains(frameworks, name) {
 		if bedrockModel.MatchString(model) {
 			return "aws.bedrock"
 		}

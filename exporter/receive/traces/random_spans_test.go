@@ -104,7 +104,7 @@ func TestRandomSpansAreAllCountedAndFreed(t *testing.T) {
 		if limited {
 			c.limits = memoryLimits{inGracePeriod: r.IntN(4), waiting: r.Int64N(8000), traces: r.Int64N(6000), withoutTurns: r.Int64N(2000)}
 		}
-		var dedup Deduplicator
+		var memory Memory
 		var events []event.Event
 		translator := Translator{
 			Emit:   func(_ *Step, e *event.Event, _ []byte) { events = append(events, *e) },
@@ -118,7 +118,7 @@ func TestRandomSpansAreAllCountedAndFreed(t *testing.T) {
 					return
 				}
 				require.Less(t, rounds, 1000, "seed %d: Complete makes no progress", seed)
-				translator.TranslateCompleted(c.Complete(at, HandoverToolMatcher(HandoverTools)), &dedup)
+				translator.TranslateCompleted(c.Complete(at, HandoverToolMatcher(HandoverTools)), &memory)
 			}
 		}
 		require.NotPanics(t, func() {

@@ -2,10 +2,8 @@ package traces
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
-	"time"
 
 	trace "go.opentelemetry.io/proto/otlp/trace/v1"
 
@@ -31,9 +29,9 @@ func (s *Span) Bot(path Path) string {
 // bot.chats.
 func (s *Span) OptedIn() bool { return s.resource.attrs.flag("bot.chats") }
 
-// Step is a span that has been classified as an LLM call, a tool call, an agent run or none of
+// classifiedStep is a span that has been classified as an LLM call, a tool call, an agent run or none of
 // these.
-type Step struct {
+type classifiedStep struct {
 	*Span
 	activity
 	outcome
@@ -45,15 +43,37 @@ type Step struct {
 	// dedupKey names what the span did, such as "tool search". Nested spans with equal keys are
 	// duplicates. It is empty unless the span is an LLM call, tool call or agent run.
 	dedupKey string
-	relation
+}
+
+// classify decides whether a span is an LLM call, a tool call or an agent run. The step takes over the span.
+func classify(s *Span, path Path) *classifiedStep {
+	step := &classifiedStep{}
+	step.recognize(s, path)
+	return step
+}
+
+// classifyAll is like [classify] for the spans of one request, whose steps share one allocation.
+func classifyAll(spans []*Span, path Path) []*classifiedStep {
+	steps := make([]*classifiedStep, len(spans))
+	storage := make([]classifiedStep, len(spans))
+	for i, s := range spans {
+		steps[i] = &storage[i]
+		steps[i].recognize(s, path)
+	}
+	return steps
+}
+
+// stub returns a step that has only the name of s, and so needs little memory.
+func (s *classifiedStep) stub() *classifiedStep {
+	return &classifiedStep{Span: &Span{name: strings.Clone(s.name)}}
 }
 
 // recognize initializes s from a span and classifies it as an LLM call, tool call, agent run or
 // none of these. A span without a known operation counts as an LLM call if it names a model and has
 // token counts or an error.
-func (s *Step) recognize(span *Span, path Path) {
+func (s *classifiedStep) recognize(span *Span, path Path) {
 	span.decodeMLflowValues()
-	*s = Step{
+	*s = classifiedStep{
 		Span: span, evaluations: evaluations(span.attrs),
 		bot:     span.Bot(path),
 		channel: TruncateName(cmp.Or(span.attrs.text("bot.channel"), span.resource.attrs.text("bot.channel"), path.Channel)),
@@ -74,6 +94,9 @@ func (s *Step) recognize(span *Span, path Path) {
 	if span.name == evaluationEvent && span.start == 0 { // the span was converted from a log record, which holds only an evaluation
 		if !s.evaluationOnly && s.evaluations == nil {
 			s.evaluations = []evaluation{{}} // validation then tells the sender which fields are missing
+		}
+		if s.isScoreDeletion() {
+			s.evaluations = []evaluation{{byUser: true, withdrawn: true}}
 		}
 		s.evaluationOnly = true
 		return
@@ -105,9 +128,9 @@ func (s *Step) recognize(span *Span, path Path) {
 	s.guess()
 	switch {
 	case s.kind == event.ToolCalled:
-		s.dedupKey = "tool " + s.toolName()
+		s.dedupKey = "tool " + toolOf(s)
 	case s.kind == event.AgentFinished:
-		s.dedupKey = "agent " + s.agentName()
+		s.dedupKey = "agent " + agentOf(s)
 	case s.operation == event.OperationEmbeddings, s.operation == event.OperationOther:
 		s.dedupKey = s.operation.String()
 	case s.kind == event.LLMCalled:
@@ -126,8 +149,8 @@ var firstChunkEvents = []string{"First Token Stream Event", "gen_ai.content.comp
 // guess infers whether a span that no convention identifies is an LLM call, a tool call or an agent
 // run. It also corrects two kinds of identified span. An agent run without a name is ignored, or
 // becomes an LLM call if it has tokens of its own. A tool in pseudoTools is ignored.
-func (s *Step) guess() {
-	if !s.known && s.isNamedAfterTool() && !s.hasTokens() {
+func (s *classifiedStep) guess() {
+	if !s.known && s.isNamedAfterTool() && !hasTokens(s) {
 		s.activity = toolCall("tool")
 	}
 	if !s.known && s.name != "" && s.name == s.text(agentName) {
@@ -136,14 +159,14 @@ func (s *Step) guess() {
 		s.activity = agentRun(event.KindAgent)
 	}
 	switch {
-	case !s.known && s.text(model)+s.text(responseModel) != "" && (s.hasTokens() || s.errorName != ""),
-		s.mayHaveOwnCalls() && s.agentName() == "":
+	case !s.known && s.text(model)+s.text(responseModel) != "" && (hasTokens(s) || s.errorName != ""),
+		mayHaveOwnCalls(s) && agentOf(s) == "":
 		s.activity = llmCall(event.OperationChat)
 		if strings.Contains(s.attrs.text(genAI.attribute)+s.attrs.text(openLLMetry.attribute), "embed") {
 			s.operation = event.OperationEmbeddings
 		}
 		s.guessed = true
-	case s.kind == event.AgentFinished && s.agentName() == "", s.kind == event.ToolCalled && slices.Contains(pseudoTools, s.toolName()):
+	case s.kind == event.AgentFinished && agentOf(s) == "", s.kind == event.ToolCalled && isPseudoTool(toolOf(s)):
 		s.activity = ignored
 	}
 }
@@ -156,79 +179,46 @@ func withoutMethod(name string) string {
 	return name
 }
 
-// modelName returns the requested model. If only the responding model is known, modelName removes
-// its date suffix, so that each model has a single name.
-func (s *Step) modelName() string {
-	return cmp.Or(s.text(model), withoutDate(s.text(responseModel)))
-}
-
-func (s *Step) toolName() string {
-	return TruncateName(cmp.Or(s.text(tool), s.text(entity), s.defaultName))
-}
-
-func (s *Step) agentName() string {
-	return TruncateName(cmp.Or(s.text(agentName), s.text(entity), s.text(agentID), s.defaultName))
-}
-
-// mayHaveOwnCalls reports whether the span is an agent run with token counts that may not appear in
-// any LLM call span. If no LLM call span is found under the agent, the tokens are counted as one
-// LLM call.
-func (s *Step) mayHaveOwnCalls() bool {
-	return s.kind == event.AgentFinished && !s.sumsChildren && s.hasTokens()
-}
-
-func (s *Step) hasTokens() bool {
-	in, _ := s.tokens(input)
-	out, _ := s.tokens(output)
-	return in+out > 0
-}
-
-func (s *Step) tokens(f field) (float64, bool) { return s.amount(f, event.MaxTokens) }
-
-// ownAmount returns the value of a numeric field from the step's own span, not from its duplicates.
-// It ignores values that are negative or above the given maximum, and token counts that are not
-// whole numbers.
-func (s *Step) ownAmount(f field, most float64) (float64, bool) {
-	for _, name := range s.attrs.namesOf(f) {
-		if n, ok := s.attrs.number(name); ok && 0 <= n && n <= most && (most != event.MaxTokens || n == math.Trunc(n)) {
-			return n, true
-		}
-	}
-	return 0, false
-}
-
-func (s *Step) duration() time.Duration {
-	if s.end < s.start || s.start == 0 {
-		return 0
-	}
-	return time.Duration(min(s.end-s.start, math.MaxInt64))
-}
-
-func (s *Step) midpoint() uint64 { return s.start + uint64(s.duration())/2 }
-
 // Service returns the name of the span's bot, which defaults to the service name.
-func (s *Step) Service() string { return s.bot }
+func (s *classifiedStep) Service() string { return s.bot }
 
 // Instrumentation returns the name of the span's instrumentation scope.
-func (s *Step) Instrumentation() string { return s.scope }
-
-// Trace returns the trace ID in hex.
-func (s *Step) Trace() string {
-	of, _, _ := strings.Cut(s.id, "/")
-	return of
-}
+func (s *classifiedStep) Instrumentation() string { return s.scope }
 
 // IsAgent reports whether the step is an agent run.
-func (s *Step) IsAgent() bool { return s.kind == event.AgentFinished }
-
-// IsCall reports whether the step is an LLM call or an agent run that may include LLM calls without
-// spans.
-func (s *Step) IsCall() bool { return s.kind == event.LLMCalled || s.mayHaveOwnCalls() }
-
-// InChats reports whether the span went through [TurnAssembler], which means that its service has opted in
-// to chat metrics.
-func (s *Step) InChats() bool { return s.inChats }
+func (s *classifiedStep) IsAgent() bool { return s.kind == event.AgentFinished }
 
 // Ignored reports whether the span is irrelevant to the metrics: it is not an LLM call, tool call
 // or agent run, and has no evaluations.
-func (s *Step) Ignored() bool { return s.dedupKey == "" && len(s.evaluations) == 0 }
+func (s *classifiedStep) Ignored() bool { return s.dedupKey == "" && len(s.evaluations) == 0 }
+
+// OptedOut reports whether the sender has set the resource attribute bot.chats to a value other than true.
+func (s *Span) OptedOut() bool { return s.resource.attrs.get("bot.chats") != nil && !s.OptedIn() }
+
+// isChatCall reports whether the span is an LLM call that generates text.
+func (s *classifiedStep) isChatCall() bool {
+	return s.kind == event.LLMCalled && s.operation != event.OperationEmbeddings && s.operation != event.OperationOther
+}
+
+// isToolExecution reports whether a tool call can be the result of a model's request. Applications
+// run retrievals on their own.
+func (s *classifiedStep) isToolExecution() bool {
+	return s.kind == event.ToolCalled && s.defaultName != "retrieval"
+}
+
+// followsConvention reports whether an LLM instrumentation has created the span.
+func (s *classifiedStep) followsConvention() bool {
+	return s.dedupKey != "" || slices.ContainsFunc(conventions, func(c convention) bool { return s.attrs.get(c.attribute) != nil })
+}
+
+// isFromFramework reports whether an LLM framework or its instrumentation has created the span. Logfire
+// and Langfuse also mark the plain spans that an application creates with their SDKs.
+func (s *classifiedStep) isFromFramework() bool {
+	return s.dedupKey != "" || slices.ContainsFunc(conventions, func(c convention) bool {
+		kind := s.attrs.text(c.attribute)
+		return kind != "" && kind != "span"
+	})
+}
+
+// isActivity reports whether the step is an LLM call, a tool call or an agent run.
+func (s *classifiedStep) isActivity() bool { return s.dedupKey != "" }

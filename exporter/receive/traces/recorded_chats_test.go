@@ -61,7 +61,7 @@ func replay(t testing.TB, requests []recorded, after time.Duration) map[string]f
 // replayWithEvents is like replay, but also returns the deduplicated events, one line each.
 func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (counts map[string]float64, lines []string) {
 	t.Helper()
-	c, dedup, human := NewTurnAssembler(), &Deduplicator{}, HandoverToolMatcher(HandoverTools)
+	c, memory, human := NewTurnAssembler(), &Memory{}, HandoverToolMatcher(HandoverTools)
 	counts = map[string]float64{}
 	chats, users, ids := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	translator := Translator{
@@ -98,7 +98,7 @@ func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (c
 			if !ok || at > end {
 				return
 			}
-			translator.TranslateCompleted(c.Complete(at, human), dedup)
+			translator.TranslateCompleted(c.Complete(at, human), memory)
 		}
 	}
 	for _, r := range requests {
@@ -295,7 +295,7 @@ func TestLargeTracesTakeLinearTime(t *testing.T) {
 					chats.Add(part, Path{}, int64(time.Hour))
 				}
 				for at, more := chats.NextDeadline(); more; at, more = chats.NextDeadline() {
-					translator.TranslateCompleted(chats.Complete(at, HandoverToolMatcher(nil)), &Deduplicator{})
+					translator.TranslateCompleted(chats.Complete(at, HandoverToolMatcher(nil)), &Memory{})
 				}
 				require.Equal(t, c.turns, events[event.MessageUser])
 				require.Equal(t, c.turns, events[event.MessageBot])

@@ -34,7 +34,7 @@ const (
 	bytesPerResponse = 64
 )
 
-// bytesPerWaitingSpan estimates the memory of the Step and the node of a waiting span.
+// bytesPerWaitingSpan estimates the memory of the chatStep and the node of a waiting span.
 const bytesPerWaitingSpan = 512
 
 // retention decides how long traces stay in memory. Each trace is in one of four queues.
@@ -77,7 +77,7 @@ func (c *TurnAssembler) release(n *node) {
 	} else if n.shared == n {
 		t.keptNodes++
 	}
-	n.Step, n.parent, n.ancestor, n.children, n.missing, n.contents = nil, nil, nil, nil, nil, nil
+	n.chatStep, n.parent, n.ancestor, n.children, n.missing, n.contents = nil, nil, nil, nil, nil, nil
 	t.spans.put(n.key, n.shared)
 	if t.waiting--; t.waiting > 0 {
 		c.open.put(t)

@@ -16,7 +16,7 @@ import (
 type limitedChats struct {
 	*TurnAssembler
 	clock     int64
-	relations Deduplicator
+	relations Memory
 	events    map[event.Kind]int
 	evicted   Evictions
 }

@@ -100,3 +100,52 @@ func firstKey(object []byte) string {
 func isOtherSignal(key string) bool {
 	return sameName(key, "resourceMetrics") || sameName(key, "resourceLogs") || sameName(key, "resourceProfiles")
 }
+
+// IsTraces reports whether the first bytes of a file look like saved OTLP trace requests, in JSON
+// or protobuf. A JSON file may begin with metrics or logs, because a Collector can write all signals to one file.
+func IsTraces(begin []byte) bool {
+	if isProtobuf(begin) {
+		return true
+	}
+	d := jsontext.NewDecoder(bytes.NewReader(begin))
+	for {
+		switch t, err := d.ReadToken(); {
+		case err != nil:
+			return false
+		case t.Kind() == '"':
+			return sameName(t.String(), "resourceSpans") || isOtherSignal(t.String()) || detectFormat(t.String(), begin) != nil
+		case t.Kind() != '{' && t.Kind() != '[':
+			return false
+		}
+	}
+}
+
+// isProtobuf reports whether the first bytes of a file look like OTLP protobuf. Unlike text,
+// protobuf contains control characters. It also starts with the tag of the first resource, possibly
+// after a four-byte length that the Collector's file exporter adds.
+func isProtobuf(begin []byte) bool {
+	const resource = '\n'
+	return bytes.ContainsFunc(begin, func(r rune) bool { return r < '\t' }) &&
+		(begin[0] == resource || len(begin) > 4 && begin[4] == resource && begin[0] == 0)
+}
+
+// readSaved decodes a file of saved trace requests, and passes the spans of each request to the callback.
+func (d *Decoder) readSaved(saved []byte, each func([]*Span)) error {
+	requests, err := splitRequests(saved)
+	if err != nil {
+		return err
+	}
+	for _, request := range requests {
+		var spans []*Span
+		isJSON := request.line > 0
+		err := d.Spans(bytes.NewReader(request.body), isJSON, func(s *Span) error {
+			spans = append(spans, s)
+			return nil
+		})
+		if err != nil {
+			return request.describe(err)
+		}
+		each(spans)
+	}
+	return nil
+}

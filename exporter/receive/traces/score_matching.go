@@ -3,8 +3,6 @@ package traces
 import (
 	"cmp"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
@@ -32,19 +30,11 @@ type scoreState struct {
 	withdrawableOrder []key        // oldest first
 }
 
-// isScore reports whether the span was converted from a score or from the deletion of a score.
-func (s *Span) isScore() bool {
-	return s.start == 0 && s.name == evaluationEvent && (s.scope == scoreScope || s.scope == scoreDeletionScope)
-}
-
-// isSessionScore reports whether the span is a score that names only a session.
-func (s *Span) isSessionScore() bool { return s.scope == scoreScope && len(s.links) == 0 }
-
 // addScore queues a score or the deletion of a score. It reports whether the score's bot is already
 // known, without which its scale cannot be decided.
-func (c *TurnAssembler) addScore(s *Step) (hasBot bool) {
+func (c *TurnAssembler) addScore(s *chatStep) (hasBot bool) {
 	if s.bot == UnknownService {
-		s.bot = "" // if the score finds no turn either, it is rejected instead of creating a bot
+		s.classifiedStep = s.withBot("") // if the score finds no turn either, it is rejected instead of creating a bot
 	}
 	if s.isSessionScore() {
 		// Several bots can use the same session ID, and the scored turn may not have been counted yet.
@@ -53,7 +43,7 @@ func (c *TurnAssembler) addScore(s *Step) (hasBot bool) {
 		return false
 	}
 	if t := c.scoredTurn(s); t != nil {
-		s.bot = t.origin.Value().bot
+		s.classifiedStep = s.withBot(t.conversation.bot)
 	}
 	hasBot = s.bot != ""
 	c.votes.scores.add(vote{step: s, arrivedAt: c.now, needsScale: !hasBot})
@@ -62,19 +52,19 @@ func (c *TurnAssembler) addScore(s *Step) (hasBot bool) {
 
 // decideLateScales decides the scales of the completed scores whose bot was unknown when they arrived.
 func (c *TurnAssembler) decideLateScales(votes []vote) {
-	var late []*Step
+	var late []*classifiedStep
 	for _, v := range votes {
 		if v.needsScale {
-			late = append(late, v.step)
+			late = append(late, v.step.classifiedStep)
 		}
 	}
 	c.scales.decide(late)
 }
 
 // scores returns the completed Langfuse scores that have a bot.
-func (w *Completed) scores() (steps []*Step) {
+func (w *Completed) scores() (steps []*chatStep) {
 	for _, v := range w.votes {
-		if s := v.step; s.isScore() && s.scope == scoreScope && s.bot != "" {
+		if s := v.step; s.IsScore() && !s.isScoreDeletion() && s.bot != "" {
 			steps = append(steps, s)
 		}
 	}
@@ -129,29 +119,28 @@ func (p *scoreState) rememberBots(exchanges []*exchange) {
 	}
 }
 
-// matchScore finds the turn of a score or deletion, and prepares v for [Translator.writeVote]. It
+// matchScore finds the turn of a score or deletion, and prepares v for translation. It
 // reports whether the turn is known.
 func (c *TurnAssembler) matchScore(v *vote) bool {
 	s, e, id := v.step, &v.step.evaluations[0], traceKey(v.step.id)
-	if s.scope == scoreDeletionScope {
+	if s.isScoreDeletion() {
 		given, ok := c.votes.scores.withdrawable[id]
 		if !ok || given.scoreNumber > v.scoreNumber {
 			return false
 		}
-		v.turn, e.byUser, e.withdrawn = given.turn, true, true
+		v.turn = given.turn
 	} else if v.turn = c.scoredTurn(s); v.turn == nil {
 		return false
 	}
-	from := v.turn.origin.Value()
-	if s.bot = from.bot; !e.byUser {
+	s.classifiedStep = s.withBot(v.turn.conversation.bot)
+	if !e.byUser {
 		s.turn, v.turn = v.turn, nil // a vote without a turn is written as an evaluation
-		s.attrs.add(scoreEnvironment, from.environment)
 		return true
 	}
 	// Applications reuse a score's ID when the user changes the vote, and the user may change it back.
 	// The time keeps that vote from being deduplicated. If a retry gets a new time because the score has
 	// no timestamp, the exporter still counts the vote once, because repeating a rating has no effect.
-	s.id += "/" + strconv.FormatUint(s.end, 10)
+	s.classifiedStep = s.withTimeInID()
 	if thumbs, _, _ := e.rating(); thumbs == event.Positive || thumbs == event.Negative {
 		c.votes.scores.rememberVote(id, vote{turn: v.turn, scoreNumber: v.scoreNumber})
 	}
@@ -173,11 +162,11 @@ func (p *scoreState) rememberVote(id key, v vote) {
 
 // scoredTurn returns the turn that a score refers to, or nil. A score for a whole trace or session
 // refers to the last turn that started before the score was given.
-func (c *TurnAssembler) scoredTurn(s *Step) *turn {
+func (c *TurnAssembler) scoredTurn(s *chatStep) *turn {
 	if len(s.links) == 0 {
 		return lastTurnBefore(s.end, c.sessionTurns(s))
 	}
-	if !strings.HasSuffix(s.links[0], "/"+wholeTrace) {
+	if !s.isTraceScore() {
 		return c.ratedTurn(s)
 	}
 	t := c.traces[traceKey(s.links[0])]
@@ -189,8 +178,8 @@ func (c *TurnAssembler) scoredTurn(s *Step) *turn {
 
 // sessionTurns returns the recent turns of the session that a score names. If the score's bot has no
 // such session, the result has the turns of all bots that do.
-func (c *TurnAssembler) sessionTurns(s *Step) (turns []*turn) {
-	id := s.attrs.text(scoreSession)
+func (c *TurnAssembler) sessionTurns(s *chatStep) (turns []*turn) {
+	id := s.scoredSession()
 	if own := c.recentTurns[conversation{s.bot, id}]; own != nil {
 		return own
 	}

@@ -71,7 +71,7 @@ func (s *scoreScenario) pass(d time.Duration) {
 	}
 	s.now = s.now.Add(d)
 	for at, ok := s.chats.NextDeadline(); ok && at <= s.now.UnixNano(); at, ok = s.chats.NextDeadline() {
-		translator.TranslateCompleted(s.chats.Complete(at, HandoverToolMatcher(nil)), &Deduplicator{})
+		translator.TranslateCompleted(s.chats.Complete(at, HandoverToolMatcher(nil)), &Memory{})
 	}
 }
 

@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"hash/maphash"
 	"iter"
 	"math"
 	"sync"
@@ -58,8 +59,8 @@ type scaleHistory struct {
 
 	rival        scale // the scale that the latest contradicting scores support
 	rivalSupport int
-	outliers     int // support for unknownScale; kept apart, because a wider scale also has scores that fit
-	lastStray    key // the span of the latest contradicting score, so that its retries add no support
+	outliers     int      // support for unknownScale; kept apart, because a wider scale also has scores that fit
+	lastStray    textHash // the span of the latest contradicting score, so that its retries add no support
 
 	warnFor int // number of further scores that are reported as guessed
 }
@@ -91,7 +92,7 @@ func (h *scaleHistory) evidence(e *evaluation) (supported scale, weight int) {
 }
 
 // learn takes a score of the given span into account.
-func (h *scaleHistory) learn(e *evaluation, span key) {
+func (h *scaleHistory) learn(e *evaluation, span textHash) {
 	supported, weight := h.evidence(e)
 	if supported != unknownScale {
 		h.outliers = max(h.outliers-1, 0)
@@ -166,18 +167,18 @@ type scoreScales struct {
 
 // scoreName identifies an evaluator or feedback name of one bot.
 type scoreName struct {
-	bot, name key
+	bot, name textHash
 	byUser    bool
 }
 
 // stepScore is an evaluation with a value, together with its step.
 type stepScore struct {
 	*evaluation
-	step *Step
+	step *classifiedStep
 }
 
 // scoresOf returns the scores in the steps.
-func scoresOf(steps []*Step) (scores []stepScore) {
+func scoresOf(steps []*classifiedStep) (scores []stepScore) {
 	for _, s := range steps {
 		for i := range s.evaluations {
 			if s.evaluations[i].hasValue {
@@ -190,7 +191,7 @@ func scoresOf(steps []*Step) (scores []stepScore) {
 
 // decide sets the scale of the scores in one request. It first learns from all of them, so that a 4
 // also corrects the reading of a 1 that precedes it.
-func (k *scoreScales) decide(steps []*Step) {
+func (k *scoreScales) decide(steps []*classifiedStep) {
 	scores := scoresOf(steps)
 	if len(scores) == 0 {
 		return
@@ -199,8 +200,8 @@ func (k *scoreScales) decide(steps []*Step) {
 	defer k.mu.Unlock()
 	histories := make([]*scaleHistory, len(scores))
 	for i, s := range scores {
-		h := k.historyOf(scoreName{keyOf(s.step.bot), keyOf(s.name), s.byUser})
-		h.learn(s.evaluation, keyOf(s.step.id))
+		h := k.historyOf(scoreName{hashOf(s.step.bot), hashOf(s.name), s.byUser})
+		h.learn(s.evaluation, hashOf(s.step.id))
 		h.updateWarning(s.evaluation)
 		histories[i] = h
 	}
@@ -230,7 +231,7 @@ func (k *scoreScales) historyOf(name scoreName) *scaleHistory {
 }
 
 // Scores yields the name of each score in the step, and whether the score's scale is known rather than guessed.
-func (s *Step) Scores() iter.Seq2[string, bool] {
+func (s *classifiedStep) Scores() iter.Seq2[string, bool] {
 	return func(yield func(string, bool) bool) {
 		for _, e := range s.evaluations {
 			if e.hasValue && !yield(e.name, !e.guessed) {
@@ -239,3 +240,8 @@ func (s *Step) Scores() iter.Seq2[string, bool] {
 		}
 	}
 }
+
+// textHash stands for a name or an ID, which would keep a part of its request in memory.
+type textHash uint64
+
+func hashOf(text string) textHash { return textHash(maphash.String(textSeed, text)) }

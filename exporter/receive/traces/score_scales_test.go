@@ -21,10 +21,10 @@ const (
 // judgments sends requests either directly or through the span stream, and records the results of their evaluations.
 type judgments struct {
 	*testing.T
-	chats *TurnAssembler // nil if the requests are translated directly
-	dedup Deduplicator
-	now   int64
-	ids   int
+	chats  *TurnAssembler // nil if the requests are translated directly
+	memory Memory
+	now    int64
+	ids    int
 }
 
 // send sends one request with a span for each set of attributes, and returns the sorted results.
@@ -48,12 +48,12 @@ func (j *judgments) send(bot, scope string, list ...attrMap) (results []string) 
 		Reject: func(_ *Step, why *event.Reject, _ string) { results = append(results, why.Reason.String()) },
 	}
 	if j.chats == nil {
-		translator.Translate(spans, &j.dedup, alreadyStored)
+		translator.Translate(spans, &j.memory, alreadyStored)
 	} else {
 		j.chats.Add(repack(j, spans), Path{}, j.now)
 		j.now += int64(time.Minute)
 		for at, ok := j.chats.NextDeadline(); ok && at <= j.now; at, ok = j.chats.NextDeadline() {
-			translator.TranslateCompleted(j.chats.Complete(at, HandoverToolMatcher(nil)), &j.dedup)
+			translator.TranslateCompleted(j.chats.Complete(at, HandoverToolMatcher(nil)), &j.memory)
 		}
 	}
 	slices.Sort(results)
@@ -168,8 +168,8 @@ func TestGuessedScalesAreReported(t *testing.T) {
 	var scales scoreScales
 	isKnown := func(e evaluation) bool {
 		e.hasValue, e.byUser = true, true
-		step := &Step{Span: &Span{}, evaluations: []evaluation{e}}
-		scales.decide([]*Step{step})
+		step := &classifiedStep{Span: &Span{}, evaluations: []evaluation{e}}
+		scales.decide([]*classifiedStep{step})
 		return maps.Collect(step.Scores())[e.name]
 	}
 	require.True(t, isKnown(evaluation{name: "thumbs", value: 1}))
@@ -242,7 +242,7 @@ func TestLangfuseScoresHaveTheScaleOfTheirTurnsBot(t *testing.T) {
 func TestScoreNamesAreBounded(t *testing.T) {
 	var scales scoreScales
 	for i := range 2 * maxScoreNames {
-		scales.historyOf(scoreName{name: key(i)})
+		scales.historyOf(scoreName{name: textHash(i)})
 	}
 	require.Len(t, scales.histories, maxScoreNames)
 	require.Contains(t, scales.histories, scoreName{name: 2*maxScoreNames - 1})

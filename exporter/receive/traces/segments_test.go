@@ -28,15 +28,15 @@ func segmentsOf(t *testing.T, chats bool, resource attrMap, requests ...[]testSp
 		Emit:   func(_ *Step, e *event.Event, _ []byte) { found = append(found, e.Kind.String()+"="+e.Segment) },
 		Reject: func(_ *Step, _ *event.Reject, why string) { t.Error(why) },
 	}
-	assembler, dedup := NewTurnAssembler(), &Deduplicator{}
+	assembler, memory := NewTurnAssembler(), &Memory{}
 	for i, request := range requests {
 		spans, now := (&pipeline{}).spans(resource, request...), int64(i)*int64(time.Minute)
 		if !chats {
-			translator.Translate(spans, dedup, alreadyStored)
+			translator.Translate(spans, memory, alreadyStored)
 			continue
 		}
 		assembler.Add(repack(t, spans), Path{}, now)
-		translator.TranslateCompleted(assembler.Complete(now+int64(2*GracePeriod), HandoverToolMatcher(nil)), dedup)
+		translator.TranslateCompleted(assembler.Complete(now+int64(2*GracePeriod), HandoverToolMatcher(nil)), memory)
 	}
 	return strings.Join(found, " ")
 }
@@ -130,7 +130,7 @@ func TestOwnSegmentAttributeSurvivesStorage(t *testing.T) {
 			value, attribute := spans[0].Segment()
 			require.Equal(t, c.want, [2]string{value, attribute})
 			var r pipeline
-			r.translator().Translate(spans, &r.dedup, alreadyStored)
+			r.translator().Translate(spans, &r.memory, alreadyStored)
 			require.Contains(t, string(r.payloads[0]), `"segment":"`+c.want[0]+`"`)
 		})
 	}

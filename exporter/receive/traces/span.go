@@ -44,16 +44,6 @@ func (p *Resource) newSpan(scope string) *Span {
 	return &Span{scope: scope, resource: p}
 }
 
-// text returns the value of a field from the resource's attributes, or "" if there is none.
-func (p *Resource) text(f field) string {
-	for _, name := range p.attrs.namesOf(f) {
-		if text := p.attrs.text(name); text != "" {
-			return text
-		}
-	}
-	return ""
-}
-
 // Span is a decoded OTLP span, reduced to the fields and attributes that this package uses.
 type Span struct {
 	id, parent string // in the form "traceID/spanID"; empty if missing
@@ -68,10 +58,6 @@ type Span struct {
 	events     []spanEvent
 	links      []string // IDs of linked spans
 	unreadIDs  []UnreadID
-
-	// These fields are set when turns are assembled.
-	strayHandover bool     // see Step.IsStrayHandover
-	ranTools      []string // tools that ran before this LLM call, according to the messages
 }
 
 // spanEvent is an OTLP span event.
@@ -126,3 +112,15 @@ func idOf(traceID, spanID []byte, encode func(dst, id []byte) []byte) string {
 func (s *Span) leavesProcess() bool {
 	return s.spanKind == trace.Span_SPAN_KIND_CLIENT || s.spanKind == trace.Span_SPAN_KIND_PRODUCER
 }
+
+// maxLevels limits how many ancestors of a span are examined.
+const maxLevels = 64
+
+// Trace returns the trace ID in hex.
+func (s *Span) Trace() string {
+	of, _, _ := strings.Cut(s.id, "/")
+	return of
+}
+
+// process returns a value that is equal for all spans from the same process.
+func (s *Span) process() string { return s.resource.id }

@@ -14,7 +14,7 @@ type contents struct {
 	named *node
 	// mixed is set if those descendants have different IDs, or are not all LLM calls and tool calls.
 	mixed       bool
-	hasProperID bool // some span has a conversation ID that is not in sessionAttributes
+	hasProperID bool // some span has a conversation ID that is not just a session ID
 	hasLLMWork  bool // some span is an agent run or an LLM call that generates text
 	hasTools    bool
 	output      lastOutput
@@ -26,11 +26,6 @@ type contents struct {
 	streamed            bool   // some call has streamed its response
 	paused              bool   // the user had time to write between two of the calls
 	newMessages         int    // number of those pauses that are followed by a call with a longer history
-}
-
-// isChatCall reports whether the span is an LLM call that generates text.
-func (s *Step) isChatCall() bool {
-	return s.kind == event.LLMCalled && s.operation != event.OperationEmbeddings && s.operation != event.OperationOther
 }
 
 // survey sets the contents of a span and its waiting descendants, and sorts their children by time.
@@ -47,7 +42,7 @@ func (n *node) survey() {
 		}
 	}
 	in.output.addOwn(n)
-	if id, attribute := n.Conversation(); id != "" && !slices.Contains(sessionAttributes, attribute) {
+	if n.chat.id != "" && !isSessionAttribute(n.chat.attribute) {
 		in.hasProperID = true
 	}
 	switch {
@@ -78,12 +73,12 @@ func (n *node) waitingSince() uint64 {
 // addNames records the conversation IDs of a child span.
 func (in *contents) addNames(child *node) {
 	named, mixed := child.contents.named, child.contents.mixed
-	if child.text(chat) != "" {
+	if child.chat.id != "" {
 		named, mixed = child, child.kind != event.LLMCalled && child.kind != event.ToolCalled
 	}
 	if named != nil {
 		in.named = cmp.Or(in.named, named)
-		in.mixed = in.mixed || mixed || named.text(chat) != in.named.text(chat)
+		in.mixed = in.mixed || mixed || named.chat.id != in.named.chat.id
 	}
 }
 

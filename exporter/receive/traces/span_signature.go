@@ -1,51 +1,6 @@
 package traces
 
-import (
-	"hash/crc32"
-	"slices"
-	"strings"
-	"unicode"
-)
-
-// nameDigest is a short checksum of a span's name. The span stream stores it instead of the name,
-// which can contain personal data. It is 0 if the name is irrelevant or unknown.
-type nameDigest uint16
-
-const (
-	nameDigestAttribute = "bot.name"
-	// modelEndpoint is the digest of all requests to an LLM API, such as those that a gateway serves.
-	modelEndpoint nameDigest = 1
-)
-
-var modelRoutes = []string{"/chat/completions", "/v1/completions", "/v1/messages", "/v1/responses"}
-
-// nameDigest returns the digest of the name of a request or a span with a conversation ID. It
-// ignores digits and hexadecimal words, so that names with a counter or a UUID have the same digest.
-func (s *Span) nameDigest() nameDigest {
-	if stored, ok := s.attrs.number(nameDigestAttribute); ok {
-		return nameDigest(stored)
-	}
-	isRequest := s.isRequest()
-	switch {
-	case isRequest && slices.ContainsFunc(modelRoutes, func(route string) bool { return strings.HasSuffix(s.name, route) }):
-		return modelEndpoint
-	case s.name == "", !isRequest && s.attrs.namesOf(chat) == nil:
-		return 0
-	}
-	var storage [64]byte
-	letters := storage[:0]
-	for word := range strings.FieldsFuncSeq(s.name, func(r rune) bool { return !unicode.IsLetter(r) && !unicode.IsDigit(r) }) {
-		if strings.TrimLeft(word, "0123456789abcdefABCDEF") == "" {
-			continue
-		}
-		for i := 0; i < len(word) && len(letters) < len(storage); i++ {
-			if !unicode.IsDigit(rune(word[i])) {
-				letters = append(letters, word[i])
-			}
-		}
-	}
-	return max(nameDigest(crc32.ChecksumIEEE(letters)), modelEndpoint+1)
-}
+import "hash/maphash"
 
 // signature identifies a kind of work. An application handles each user message in the same way,
 // whereas it generates a title at another endpoint, in another span or with another model.
@@ -54,15 +9,17 @@ type signature struct {
 	scope, activity, model string
 }
 
+func (s signature) key() key { return key(maphash.Comparable(keySeed, s)) }
+
 // signature returns the hash of the span's signature. Within a request to the application, only the
 // endpoint matters.
-func (n *node) signature() digest {
+func (n *node) signature() key {
 	if n.request != nil && n.request.endpoint != modelEndpoint {
-		return digestOf(signature{name: n.request.endpoint})
+		return signature{name: n.request.endpoint}.key()
 	}
 	s := signature{name: n.ownName, scope: n.scope, activity: n.dedupKey}
 	if n.isChatCall() {
-		s.model = n.modelName()
+		s.model = modelOf(n)
 	}
-	return digestOf(s)
+	return s.key()
 }

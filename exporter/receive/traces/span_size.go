@@ -3,7 +3,7 @@ package traces
 import "unsafe"
 
 // Size estimates the bytes of heap memory that a decoded span occupies, including its share of its
-// resource. It does not include the [Step] that is made from the span. The result can change when
+// resource. It does not include the [classifiedStep] that is made from the span. The result can change when
 // more spans of the resource are decoded or when the span is translated, so a caller that subtracts
 // it from a total must remember it.
 func (s *Span) Size() int64 {

@@ -11,12 +11,14 @@ type stringCache [256]string
 
 const maxCachedString = 64 // bytes
 
+var textSeed = maphash.MakeSeed()
+
 // get returns b as a string, with any invalid UTF-8 replaced.
 func (c *stringCache) get(b []byte) string {
 	if len(b) > maxCachedString {
 		return strings.ToValidUTF8(string(b), "\uFFFD")
 	}
-	slot := &c[maphash.Bytes(hashSeed, b)%uint64(len(c))]
+	slot := &c[maphash.Bytes(textSeed, b)%uint64(len(c))]
 	if *slot != string(b) {
 		*slot = strings.ToValidUTF8(string(b), "\uFFFD")
 	}

@@ -15,7 +15,7 @@ import (
 func tokensOf(t *testing.T, attrs attrMap) string {
 	t.Helper()
 	var r pipeline
-	r.translator().Translate(repack(t, r.spans(shop, testSpan{"s/1", 0, 9, attrs})), &r.dedup, alreadyStored)
+	r.translator().Translate(repack(t, r.spans(shop, testSpan{"s/1", 0, 9, attrs})), &r.memory, alreadyStored)
 	require.Len(t, r.events, 1)
 	counts := regexp.MustCompile(`\w+_tokens=[1-9]\d*`).FindAllString(r.events[0], -1)
 	return strings.ReplaceAll(strings.Join(counts, " "), "_tokens", "")

@@ -2,7 +2,6 @@ package traces
 
 import (
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -13,30 +12,28 @@ import (
 // cached tokens, and output includes reasoning tokens.
 type usage struct{ input, output, cacheRead, cacheWrite, reasoning *float64 }
 
-// usage returns the step's token counts, corrected for providers that leave cached tokens out of
+// usageOf returns the step's token counts, corrected for providers that leave cached tokens out of
 // the input count or reasoning tokens out of the output count. Cached tokens are added to the input
 // in three cases: the span's total shows that they are missing, they exceed the input, or
 // the instrumentation is known to exclude them. Otherwise, if the total exceeds input plus output,
 // the difference is added to the output as reasoning tokens. For embeddings, the total stands in for
 // a missing input count.
-func (s *Step) usage() (u usage) {
-	if s.sumOf != nil {
-		return s.usageWithoutEarlierCalls()
-	}
-	in, knowsIn := s.tokens(input)
-	out, knowsOut := s.tokens(output)
-	read, knowsRead := s.tokens(cacheRead)
-	written, knowsWritten := s.tokens(cacheWrite)
-	thoughts, knowsThoughts := s.tokens(reasoning)
+func usageOf(v view) usage {
+	s := v.step()
+	in, knowsIn := v.amount(input)
+	out, knowsOut := v.amount(output)
+	read, knowsRead := v.amount(cacheRead)
+	written, knowsWritten := v.amount(cacheWrite)
+	thoughts, knowsThoughts := v.amount(reasoning)
 	if !knowsIn && !knowsOut && s.operation == event.OperationEmbeddings {
-		in, knowsIn = s.tokens(total)
+		in, knowsIn = v.amount(total)
 	}
 	all := s.total()
 	cached := read + written
 	switch missing := all - in - out; {
 	case cached > 0 && thoughts > 0 && missing == cached+thoughts:
 		in, out = in+cached, out+thoughts
-	case missing > 0 && missing == cached, cached > in, s.inputExcludesCache():
+	case missing > 0 && missing == cached, cached > in, s.inputExcludesCache(v.text(provider)):
 		in, knowsIn = in+cached, true
 	case missing > 0 && knowsIn && knowsOut:
 		out, thoughts, knowsThoughts = out+missing, max(thoughts, missing), true
@@ -44,6 +41,20 @@ func (s *Step) usage() (u usage) {
 	return usage{
 		number(min(in, event.MaxTokens), knowsIn), number(min(out, event.MaxTokens), knowsOut),
 		number(read, knowsRead), number(written, knowsWritten), number(thoughts, knowsThoughts),
+	}
+}
+
+// minus returns the counts without those of an earlier call that they include.
+func (u usage) minus(earlier usage) usage {
+	subtract := func(n, less *float64) *float64 {
+		if n == nil || less == nil {
+			return n
+		}
+		return new(max(0, *n-*less))
+	}
+	return usage{
+		subtract(u.input, earlier.input), subtract(u.output, earlier.output),
+		subtract(u.cacheRead, earlier.cacheRead), subtract(u.cacheWrite, earlier.cacheWrite), subtract(u.reasoning, earlier.reasoning),
 	}
 }
 
@@ -81,50 +92,27 @@ func (attrs *attributes) keepHighest(a attribute) {
 // mayBeCallWithoutTokens reports whether a span that has not been classified yet has no token counts,
 // and either has the operation of an LLM call or names a model and no other operation.
 func (s *Span) mayBeCallWithoutTokens() bool {
-	step, operation := Step{Span: s}, genAI.activities[s.attrs.text(genAI.attribute)]
-	return !step.hasTokens() && (operation.kind == event.LLMCalled || !operation.known && step.modelName() != "")
+	step := &classifiedStep{Span: s}
+	operation := genAI.activities[s.attrs.text(genAI.attribute)]
+	return !hasTokens(step) && (operation.kind == event.LLMCalled || !operation.known && modelOf(step) != "")
 }
 
 // total returns the span's total token count if the span also has input and output counts, and 0
 // otherwise.
-func (s *Step) total() float64 {
-	all, ok := s.ownAmount(total, event.MaxTokens)
-	_, in := s.ownAmount(input, event.MaxTokens)
-	_, out := s.ownAmount(output, event.MaxTokens)
+func (s *classifiedStep) total() float64 {
+	all, ok := s.amount(total)
+	_, in := s.amount(input)
+	_, out := s.amount(output)
 	if !ok || !in || !out {
 		return 0
 	}
 	return all
 }
 
-// usageWithoutEarlierCalls subtracts the tokens of the previous LLM call from a step that reports
-// cumulative counts.
-func (s *Step) usageWithoutEarlierCalls() usage {
-	before := s.sumOf
-	s.sumOf = nil
-	u, less := s.usage(), before.reportedUsage()
-	s.sumOf = before
-	for _, n := range [][2]*float64{{u.input, less.input}, {u.output, less.output}, {u.cacheRead, less.cacheRead},
-		{u.cacheWrite, less.cacheWrite}, {u.reasoning, less.reasoning}} {
-		if n[0] != nil && n[1] != nil {
-			*n[0] = math.Max(0, *n[0]-*n[1])
-		}
-	}
-	return u
-}
-
-// reportedUsage returns the token counts without subtracting earlier calls.
-func (s *Step) reportedUsage() usage {
-	before := s.sumOf
-	s.sumOf = nil
-	defer func() { s.sumOf = before }()
-	return s.usage()
-}
-
 // inputExcludesCache reports whether the instrumentation is known to exclude cached tokens from the
 // input count, as Anthropic's API does.
-func (s *Step) inputExcludesCache() bool {
-	maker := NormalizeProvider(s.text(provider))
+func (s *classifiedStep) inputExcludesCache(provider string) bool {
+	maker := NormalizeProvider(provider)
 	switch {
 	case strings.HasPrefix(s.scope, "openlit.") && strings.HasSuffix(s.scope, ".anthropic"):
 		return true
@@ -154,10 +142,11 @@ type PricingDetails struct {
 	AudioCacheRead          uint64 // the part of AudioInput that was read from the cache
 }
 
-// PricingDetails returns the pricing details of an LLM call.
-func (s *Step) PricingDetails() PricingDetails {
-	in, _ := s.tokens(audioInput)
-	out, _ := s.tokens(audioOutput)
-	cached, _ := s.tokens(audioCacheRead)
-	return PricingDetails{cmp.Or(s.attrs.text(liteLLMProviderModel), s.text(responseModel)), uint64(in), uint64(out), uint64(cached)}
+// pricingOf returns the pricing details of an LLM call.
+func pricingOf(v view) PricingDetails {
+	in, _ := v.amount(audioInput)
+	out, _ := v.amount(audioOutput)
+	cached, _ := v.amount(audioCacheRead)
+	name := cmp.Or(v.step().attrs.text(liteLLMProviderModel), v.text(responseModel))
+	return PricingDetails{name, uint64(in), uint64(out), uint64(cached)}
 }

@@ -26,7 +26,7 @@ func TestTokensAreReadFromSpanEventsIfTheCallHasNone(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			var r pipeline
-			r.translator().Translate(repack(t, r.spans(shop, testSpan{"s/1", 0, 9, c.attrs})), &r.dedup, alreadyStored)
+			r.translator().Translate(repack(t, r.spans(shop, testSpan{"s/1", 0, 9, c.attrs})), &r.memory, alreadyStored)
 			require.NotEmpty(t, r.events)
 			require.Equal(t, c.want, strings.Join(regexp.MustCompile(`\w+_tokens=\d+`).FindAllString(strings.Join(r.events, " "), -1), " "))
 		})

@@ -2,7 +2,6 @@ package traces
 
 import (
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -22,11 +21,11 @@ const (
 type progress struct {
 	lastActivity               uint64 // the latest end time of the turn's outermost spans and calls
 	lastCallStart, lastCallEnd uint64
-	requestedTools             string // the tools that the last call requested, one name per line
-	history                    int    // highest number of user messages in the input of a call
-	priorHistory               int    // history of the conversation's previous turn
-	wantsTool, lastCallFailed  bool   // how the last call ended
-	superseded                 bool   // the conversation has a later turn
+	requestedTools             []string // the tools that the last call requested
+	history                    int      // highest number of user messages in the input of a call
+	priorHistory               int      // history of the conversation's previous turn
+	wantsTool, lastCallFailed  bool     // how the last call ended
+	superseded                 bool     // the conversation has a later turn
 }
 
 // observe updates the progress of a turn with one of its spans.
@@ -41,35 +40,34 @@ func (t *turn) observe(n *node) {
 		t.exchange.observeCall(n)
 	}
 	t.lastActivity, t.history = max(t.lastActivity, n.end), max(t.history, n.userMessages())
-	switch requested := n.attrs.text(requestedToolsAttribute); {
-	case n.guessed && n.hasTokens() && t.lastCallEnd != 0 && n.duration() < minCallTime: // a usage record is no step of the loop
+	switch {
+	case n.guessed && hasTokens(n) && t.lastCallEnd != 0 && n.duration() < minCallTime: // a usage record is no step of the loop
 	case n.midpoint() >= t.lastCallEnd: // the next call
-		n.ranTools = slices.DeleteFunc(n.toolsBefore(t), func(tool string) bool { return slices.Contains(pseudoTools, tool) })
+		n.ranTools = slices.DeleteFunc(n.toolsBefore(t), isPseudoTool)
 		t.lastCallStart, t.lastCallEnd = n.start, n.end
-		t.wantsTool, t.lastCallFailed, t.requestedTools = n.wantsTool(), n.errorName != "", strings.Clone(requested)
+		t.wantsTool = n.wantsTool()
+		t.lastCallFailed = n.errorName != ""
+		t.requestedTools = n.requestedTools()
 	case n.wantsTool() && n.end > t.lastCallStart: // a parallel call, or a second span for the last call
-		if t.wantsTool = true; t.requestedTools == "" {
-			t.requestedTools = strings.Clone(requested)
+		t.wantsTool = true
+		if t.requestedTools == nil {
+			t.requestedTools = n.requestedTools()
 		}
 	}
-}
-
-// isToolExecution reports whether a tool call can be the result of a model's request. Applications
-// run retrievals on their own.
-func (s *Step) isToolExecution() bool {
-	return s.kind == event.ToolCalled && s.defaultName != "retrieval"
 }
 
 // toolsBefore returns the tools that the application ran between the turn's last call and the call n.
 // A requested tool counts only if its result goes to the model, because applications also use tool
 // requests to get structured output.
 func (n *node) toolsBefore(t *turn) []string {
-	switch role := n.contents.firstCall.lastRole(); {
+	role := n.contents.firstCall.lastRole()
+	answered := n.answeredTools()
+	switch {
 	case t.lastCallFailed: // a retry repeats the input of the failed call
-	case role == roleTool && n.attrs.get(answeredToolsAttribute) != nil:
-		return n.toolNames(answeredToolsAttribute)
-	case t.requestedTools != "" && (role == roleTool || role == ""):
-		return strings.Split(t.requestedTools, "\n")
+	case role == roleTool && answered != nil:
+		return answered
+	case role == roleTool, role == "":
+		return slices.Clone(t.requestedTools)
 	}
 	return nil
 }
@@ -85,15 +83,14 @@ const (
 )
 
 func (t *turn) fitOf(n *node) fit {
-	id, attribute := n.Conversation()
-	otherConversation := id != "" && id != t.conversation.id && !slices.Contains(sessionAttributes, attribute)
+	otherConversation := n.chat.id != "" && n.chat.id != t.conversation.id && !isSessionAttribute(n.chat.attribute)
 	if t.conversation.bot != n.bot || n.start < t.start || otherConversation {
 		return unrelated
 	}
 	isTool := n.kind == event.ToolCalled
 	switch {
 	case isTool && t.wantsTool && !t.superseded && n.start < t.lastActivity+uint64(toolTimeout):
-		if slices.Contains(strings.Split(t.requestedTools, "\n"), n.toolName()) {
+		if slices.Contains(t.requestedTools, toolOf(n)) {
 			return requested
 		}
 		return awaited
@@ -106,7 +103,7 @@ func (t *turn) fitOf(n *node) fit {
 // deferredAnswer is the answer of a turn whose last LLM call has requested a tool.
 type deferredAnswer struct {
 	turn *turn
-	step *Step
+	step *chatStep
 	due  int64
 }
 
@@ -116,7 +113,7 @@ func (d deferredAnswer) isCurrent() bool { return d.turn.awaitsToolUntil == d.du
 // deferAnswer makes the answer of a turn wait for the end of its tool loop.
 func (c *TurnAssembler) deferAnswer(e *exchange) {
 	e.answered, e.awaitsToolUntil = false, c.now+int64(toolTimeout)
-	c.deferred = append(c.deferred, deferredAnswer{e.turn, &Step{Span: &Span{name: strings.Clone(e.step.name)}}, e.awaitsToolUntil})
+	c.deferred = append(c.deferred, deferredAnswer{e.turn, &chatStep{classifiedStep: e.step.stub()}, e.awaitsToolUntil})
 }
 
 // releaseAnswers adds the deferred answers whose wait has ended to w.

@@ -52,13 +52,13 @@ type traceTree struct {
 
 // node is a span in a traceTree, or a placeholder for a parent span that has not arrived.
 type node struct {
-	*Step    // nil in a placeholder, and after the span has been counted
-	key      key
-	trace    *traceTree
-	parent   *node
-	ancestor *node // shortcut to an ancestor, usually the topmost, so that root() need not visit every parent
-	children []*node
-	missing  *missingParent // set in a placeholder and in its waiting children
+	*chatStep // nil in a placeholder, and after the span has been counted
+	key       key
+	trace     *traceTree
+	parent    *node
+	ancestor  *node // shortcut to an ancestor, usually the topmost, so that root() need not visit every parent
+	children  []*node
+	missing   *missingParent // set in a placeholder and in its waiting children
 
 	size           int64 // estimated memory in bytes while the span waits
 	arrivedAt      int64
@@ -94,7 +94,7 @@ type missingParent struct {
 // servesSeveralUsers records a new child, and reports whether the children have LLM calls for
 // different users. The missing span then cannot be a turn.
 func (m *missingParent) servesSeveralUsers(child *node) bool {
-	id := child.text(user)
+	id := child.user.id
 	if !child.turnStep || id == "" {
 		return false
 	}
@@ -102,11 +102,11 @@ func (m *missingParent) servesSeveralUsers(child *node) bool {
 	return m.firstUser != keyOf(id)
 }
 
-func (n *node) isPlaceholder() bool { return n.Step == nil && !n.counted }
+func (n *node) isPlaceholder() bool { return n.chatStep == nil && !n.counted }
 
 // insert adds a span to a trace and returns its node. It returns nil if the trace already has a
 // span with the same ID.
-func (c *TurnAssembler) insert(t *traceTree, s *Step) *node {
+func (c *TurnAssembler) insert(t *traceTree, s *chatStep) *node {
 	id := keyOf(s.id)
 	if s.id == "" { // keep spans without an ID apart, so that each is rejected
 		id = key(len(t.spans.entries))
@@ -119,7 +119,7 @@ func (c *TurnAssembler) insert(t *traceTree, s *Step) *node {
 	case !n.isPlaceholder():
 		return nil
 	}
-	n.Step, n.arrivedAt, n.missing, t.lastSpanAt = s, c.now, nil, c.now
+	n.chatStep, n.arrivedAt, n.missing, t.lastSpanAt = s, c.now, nil, c.now
 	n.firstArrivalAt, n.turnStep = c.now, n.kind == event.LLMCalled && !t.voice && n.canStartTurn()
 	for _, child := range n.children {
 		if !child.counted {
@@ -164,11 +164,11 @@ func (c *TurnAssembler) attach(n *node) {
 }
 
 // describeTrace records the properties of a new span that apply to its whole trace.
-func (c *TurnAssembler) describeTrace(t *traceTree, s *Step) {
+func (c *TurnAssembler) describeTrace(t *traceTree, s *chatStep) {
 	hadVoiceTurns := t.voice && t.conversation != ""
 	t.voice = t.voice || s.isVoiceAgent()
 	if t.conversation == "" {
-		t.conversation = strings.Clone(s.text(chat))
+		t.conversation = strings.Clone(s.chat.id)
 	}
 	if t.userCertainty != certainUser {
 		t.noteCaller(s)

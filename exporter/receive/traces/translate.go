@@ -24,20 +24,26 @@ type Translator struct {
 	source, sourceBot string
 }
 
+// Memory holds what a receiver has learned from earlier requests. The zero value is ready to use, and it is safe for concurrent use.
+type Memory struct {
+	Deduplicator
+	scales scoreScales
+}
+
 // Translate converts the spans of one request into events. It classifies each span as an LLM call,
 // tool call, agent run or none of these. It then drops duplicates, including those of spans in
 // earlier requests, and emits the events.
-func (t *Translator) Translate(spans []*Span, dedup *Deduplicator, from *Delivery) []*Step {
-	steps, storage := make([]*Step, len(spans)), make([]Step, len(spans))
-	for i, s := range spans {
+func (t *Translator) Translate(spans []*Span, memory *Memory, from *Delivery) []*Step {
+	classified := classifyAll(spans, t.Path)
+	reconcileOutcomes(classified)
+	memory.scales.decide(classified)
+
+	steps := make([]*Step, len(spans))
+	storage := make([]Step, len(spans))
+	for i, merged := range memory.request(classified, from) {
+		storage[i].mergedStep = merged
 		steps[i] = &storage[i]
-		steps[i].recognize(s, t.Path)
-	}
-	reconcileOutcomes(steps)
-	dedup.deduplicate(steps, from)
-	dedup.scales.decide(steps)
-	for _, s := range steps {
-		t.write(s)
+		t.write(steps[i])
 	}
 	return steps
 }
@@ -49,7 +55,7 @@ func (t *Translator) write(s *Step) {
 	rejected := false
 	for i := range s.evaluations {
 		switch e := &s.evaluations[i]; {
-		case e.byUser && s.inChats: // writeVote handles user feedback
+		case e.byUser && s.InChats(): // writeVote handles user feedback
 		case e.problem() != "": // the span's other evaluations still count, and the span is rejected only once
 			rejected = rejected || !t.writeEvaluation(s, i)
 		case !t.writeEvaluation(s, i):
@@ -77,15 +83,15 @@ func (t *Translator) writeActivity(s *Step) bool {
 	case event.LLMCalled:
 		s.addLLMFields(&d)
 	case event.ToolCalled:
-		d.tool = s.toolName()
+		d.tool = toolOf(s)
 	case event.AgentFinished:
-		agent := &agentRef{shortenID(cmp.Or(s.text(agentID), s.agentName())), s.agentName(), s.agent.String()}
+		agent := &agentRef{shortenID(cmp.Or(s.text(agentID), agentOf(s))), agentOf(s), s.agent.String()}
 		if !t.writeStepEvent(s, event.AgentTriggered, "/start", s.start, eventData{agent: agent}) {
 			return false // the remaining events would be invalid for the same reason
 		}
 		if s.hasOwnCalls() {
-			s.operation = event.OperationChat
 			s.addLLMFields(&d)
+			d.operation = event.OperationChat.String()
 			t.writeStepEvent(s, event.LLMCalled, "/call", s.end, d)
 		}
 		d = eventData{agent: agent, result: event.Success.String()}
@@ -99,11 +105,11 @@ func (t *Translator) writeActivity(s *Step) bool {
 // actingAgent returns the step's own agent, or else the nearest enclosing agent. It returns nil if
 // there is none.
 func (s *Step) actingAgent() *agentRef {
-	o := s
+	o := s.mergedStep
 	for range maxLevels {
 		name, id := TruncateName(o.text(agentName)), shortenID(o.text(agentID))
 		if o.kind == event.AgentFinished && o.agent == event.KindAgent {
-			name = o.agentName()
+			name = agentOf(o)
 		}
 		if name+id != "" {
 			return &agentRef{id: cmp.Or(id, name), name: cmp.Or(name, id)}
@@ -118,15 +124,15 @@ func (s *Step) actingAgent() *agentRef {
 // addLLMFields fills in the event fields that describe an LLM call.
 func (s *Step) addLLMFields(d *eventData) {
 	d.operation = s.operation.String()
-	d.model = cmp.Or(truncateModel(s.modelName()), "unknown")
-	d.provider = s.providerOf(d.model)
+	d.model = cmp.Or(truncateModel(modelOf(s)), "unknown")
+	d.provider = providerOf(s, d.model)
 	u := s.usage()
 	d.inputTokens, d.outputTokens, d.cacheRead, d.cacheWrite, d.reasoning = u.input, u.output, u.cacheRead, u.cacheWrite, u.reasoning
-	if d.cost = number(s.amount(cost, event.MaxCost)); d.cost != nil && *d.cost == 0 && (s.hasTokens() || s.errorName == "") {
+	if d.cost = optional(s.amount(cost)); d.cost != nil && *d.cost == 0 && (hasTokens(s) || s.errorName == "") {
 		d.cost = nil // a zero cost means that the sender does not know the price
 	}
-	d.firstChunk = number(s.amount(firstChunk, event.MaxSeconds))
-	if ms, ok := s.amount(firstChunkMillis, event.MaxSeconds*1000); ok {
+	d.firstChunk = optional(s.amount(firstChunk))
+	if ms, ok := s.amount(firstChunkMillis); ok {
 		d.firstChunk = &[]float64{ms / 1000}[0]
 	}
 }
@@ -135,17 +141,18 @@ func (s *Step) addLLMFields(d *eventData) {
 // event schema's limit.
 func (s *Step) seconds() *float64 {
 	d := s.duration().Seconds()
-	return number(d, s.start != 0 && s.start <= s.end && d <= event.MaxSeconds)
+	return optional(d, s.start != 0 && s.start <= s.end && d <= event.MaxSeconds)
 }
 
 // writeStepEvent emits an event about a step and reports whether it was valid.
 func (t *Translator) writeStepEvent(s *Step, kind event.Kind, suffix string, at uint64, d eventData) bool {
-	d.bot, d.env, d.channel, d.chat = s.bot, s.environment(), cmp.Or(s.channel, "web"), shortenID(s.inherited(chat))
+	d.bot, d.env, d.channel, d.chat = s.bot, s.environment(), cmp.Or(s.channel, "web"), s.chatID()
 	if s.turn != nil {
-		d.channel, d.chat, at = s.turn.origin.Value().channel, shortenID(s.turn.conversation.id), s.turn.corrected(at)
+		d.channel = s.turn.source().channel
+		at = s.turn.corrected(at)
 	}
-	if s.turn != nil && s.turn.origin.Value().bot == s.bot {
-		d.version = s.turn.origin.Value().version
+	if s.turn != nil && s.turn.source().bot == s.bot {
+		d.version = s.turn.source().version
 	}
 	if d.version == "" && kind != event.EvaluationGiven { // an evaluator is often a service with its own version
 		d.version = s.botVersion()
@@ -159,17 +166,6 @@ func (t *Translator) writeStepEvent(s *Step, kind event.Kind, suffix string, at 
 		id += suffix
 	}
 	return t.writeEvent(s, kind, id, at, d)
-}
-
-// environment returns the deployment environment of the span's process in lower case, or "".
-func (s *Step) environment() string {
-	return strings.ToLower(cmp.Or(s.text(environment), s.resource.text(environment)))
-}
-
-// botVersion returns the version that the span or its resource names, or "".
-func (s *Step) botVersion() string {
-	name, _ := s.Version()
-	return TruncateName(name)
 }
 
 // writeEvent encodes and validates an event, passes it to Emit or Reject, and reports whether it

@@ -10,7 +10,7 @@ import (
 
 // TranslateCompleted converts completed turns and their spans into events, and emits the events in
 // chronological order.
-func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*Step {
+func (t *Translator) TranslateCompleted(w *Completed, memory *Memory) []*Step {
 	type pendingEvent struct {
 		step      *Step
 		event     event.Event
@@ -29,11 +29,14 @@ func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*St
 	sorted := Translator{Config: t.Config, Reject: t.Reject, decoder: t.decoder, Emit: func(s *Step, e *event.Event, payload []byte) {
 		all = append(all, &pendingEvent{s, *e, payload, turnStart, rank})
 	}}
-	w.Remember(dedup)
-	for _, s := range w.steps {
+	w.Remember(&memory.Deduplicator)
+	steps := make([]*Step, 0, len(w.steps))
+	for _, assembled := range w.steps {
+		s := assembledStep(assembled)
+		steps = append(steps, s)
 		turnStart = s.turnStart()
 		sorted.write(s)
-		for i, tool := range s.ranTools {
+		for i, tool := range assembled.ranTools {
 			sorted.writeStepEvent(s, event.ToolCalled, "/tool/"+strconv.Itoa(i), s.start, eventData{tool: tool, agent: s.actingAgent()})
 		}
 	}
@@ -45,7 +48,7 @@ func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*St
 	}
 	rank = 3
 	for _, v := range w.votes {
-		if turnStart = v.step.turnStart(); v.turn != nil {
+		if turnStart = assembledStep(v.step).turnStart(); v.turn != nil {
 			turnStart = v.turn.start
 		}
 		sorted.writeVote(v)
@@ -61,7 +64,7 @@ func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*St
 		if rank = 2; e.answered {
 			answer := eventData{message: e.id}
 			if e.agent != nil {
-				answer.agent = e.agent.actingAgent()
+				answer.agent = assembledStep(e.agent).actingAgent()
 			}
 			sorted.writeTurnEvent(e.turn, e.step, event.MessageBot, e.id+"/bot", e.answeredAt, answer)
 		}
@@ -72,17 +75,10 @@ func (t *Translator) TranslateCompleted(w *Completed, dedup *Deduplicator) []*St
 	for _, p := range all {
 		t.Emit(p.step, &p.event, p.payload)
 	}
-	return append(slices.Clip(w.steps), w.scores()...)
-}
-
-// Remember records the completed spans in dedup, so that their duplicates in later requests are
-// detected, and records the segments of their turns. Call it instead of
-// [Translator.TranslateCompleted] if their events are already stored.
-func (w *Completed) Remember(dedup *Deduplicator) {
-	if len(w.steps) > 0 {
-		dedup.deduplicate(w.steps, alreadyStored)
+	for _, score := range w.scores() {
+		steps = append(steps, assembledStep(score))
 	}
-	w.assignSegments()
+	return steps
 }
 
 // turnStart returns the start time of the step's conversation turn, or of the step itself if it has
@@ -95,32 +91,12 @@ func (s *Step) turnStart() uint64 {
 	return s.turn.start
 }
 
-// User returns the user of the step's turn, or the chat ID if the user is unknown. It returns "" if
-// the step is not in a turn.
-func (s *Step) User() string {
-	if s.turn == nil {
-		return ""
-	}
-	return s.turn.userID()
-}
-
-func (t *turn) userID() string { return shortenID(cmp.Or(t.user, t.conversation.id)) }
-
-// alreadyStored is a Delivery that has already succeeded. It is used for spans that are already
-// stored, such as those from the span stream, so that their duplicates need not wait.
-var alreadyStored = func() *Delivery {
-	d := NewDelivery()
-	d.stored = true
-	close(d.done)
-	return d
-}()
-
 // writeTurnEvent emits an event about a turn, and attributes it to the step s.
-func (t *Translator) writeTurnEvent(of *turn, s *Step, kind event.Kind, id string, at uint64, d eventData) {
-	from := of.origin.Value()
-	d.bot, d.env, d.channel, d.chat = from.bot, from.environment, from.channel, shortenID(of.conversation.id)
+func (t *Translator) writeTurnEvent(of *turn, s *chatStep, kind event.Kind, id string, at uint64, d eventData) {
+	from := of.source()
+	d.bot, d.env, d.channel, d.chat = from.bot, from.environment, from.channel, of.chatID()
 	d.version, d.segment = from.version, cmp.Or(of.eventSegment(), d.segment)
-	t.writeEvent(s, kind, id, of.corrected(at), d)
+	t.writeEvent(assembledStep(s), kind, id, of.corrected(at), d)
 }
 
 // writeVote emits the event for a user's rating: feedback for thumbs up or down, or CSAT for a
@@ -130,7 +106,7 @@ func (t *Translator) writeVote(v vote) {
 	thumbs, score, scale := v.step.evaluations[v.index].rating()
 	switch {
 	case v.turn == nil || thumbs == 0 && score == 0:
-		t.writeEvaluation(v.step, v.index)
+		t.writeEvaluation(assembledStep(v.step), v.index)
 	case score > 0:
 		t.writeVoteEvent(v, event.CSATSubmitted, eventData{surveyScore: float64(score), scale: float64(scale)})
 	default:
@@ -140,10 +116,6 @@ func (t *Translator) writeVote(v vote) {
 
 func (t *Translator) writeVoteEvent(v vote, kind event.Kind, d eventData) {
 	d.user = v.turn.userID()
-	d.segment = v.step.segment.String() // used only if the rated turn has no segment
+	d.segment = v.step.deduplicated().segment.String() // used only if the rated turn has no segment
 	t.writeTurnEvent(v.turn, v.step, kind, v.step.id+"/vote", v.step.end, d)
 }
-
-// IsStrayHandover reports whether the step is a call to a handover tool that belongs to no turn, so
-// that no handover request is counted for it.
-func (s *Step) IsStrayHandover() bool { return s.strayHandover }

@@ -97,7 +97,7 @@ func keyValues(of attrMap) (all []*common.KeyValue) {
 
 // pipeline translates a series of requests and collects the resulting events.
 type pipeline struct {
-	dedup    Deduplicator
+	memory   Memory
 	payloads [][]byte
 	events   []string
 	rejected []string
@@ -150,7 +150,7 @@ func (r *pipeline) translator() *Translator {
 
 func (r *pipeline) send(resource attrMap, reports ...testSpan) {
 	d := NewDelivery()
-	r.translator().Translate(r.spans(resource, reports...), &r.dedup, d)
+	r.translator().Translate(r.spans(resource, reports...), &r.memory, d)
 	d.stored = true
 	close(d.done)
 }
@@ -158,7 +158,7 @@ func (r *pipeline) send(resource attrMap, reports ...testSpan) {
 // lose translates a request and then simulates a failure to store its events.
 func (r *pipeline) lose(resource attrMap, reports ...testSpan) {
 	d := NewDelivery()
-	(&pipeline{}).translator().Translate(r.spans(resource, reports...), &r.dedup, d)
+	(&pipeline{}).translator().Translate(r.spans(resource, reports...), &r.memory, d)
 	close(d.done)
 }
 
@@ -394,7 +394,7 @@ func TestBotChannelAndEnvironmentPrecedence(t *testing.T) {
 			var r pipeline
 			translator := r.translator()
 			translator.Path = path
-			translator.Translate(r.spans(resource, testSpan{"s/1", 0, 9, spans}), &r.dedup, alreadyStored)
+			translator.Translate(r.spans(resource, testSpan{"s/1", 0, 9, spans}), &r.memory, alreadyStored)
 			require.Empty(t, r.rejected)
 			var e decodedEvent
 			require.NoError(t, json.Unmarshal(r.payloads[0], &e))

@@ -26,7 +26,7 @@ type turn struct {
 
 	// These fields describe the span that represents the turn, for comparison with later spans.
 	trace     key
-	signature digest
+	signature key
 	rank      replyRank
 	bareCall  bool // the span is an LLM call
 	progress
@@ -47,9 +47,9 @@ type origin struct{ bot, channel, environment, scope, version, resourceSegment s
 // exchange holds the details of the user message and the answer that a turn produces.
 type exchange struct {
 	*turn
-	step          *Step // the span that the messages are attributed to
-	lateAnswer    bool  // the user message was counted earlier, while the turn was still running
-	followsSpeech bool  // the previous voice turn was the user's speech
+	step          *chatStep // the span that the messages are attributed to
+	lateAnswer    bool      // the user message was counted earlier, while the turn was still running
+	followsSpeech bool      // the previous voice turn was the user's speech
 	summary       Turn
 
 	// These spans are nil after finalize.
@@ -58,7 +58,7 @@ type exchange struct {
 	firstCall, lastCall *node
 
 	language            string
-	agent               *Step // the outermost agent run, or nil
+	agent               *chatStep // the outermost agent run, or nil
 	asked, answered     bool
 	askedAt, answeredAt uint64
 }
@@ -70,12 +70,12 @@ func newTurn(n *node, of conversation) *turn {
 		channel = "voice"
 	}
 	t := &turn{
-		id: strings.Clone(n.id), user: strings.Clone(n.text(user)), start: n.start, end: n.end, voice: n.trace.voice,
-		origin: unique.Make(origin{n.bot, cmp.Or(n.channel, channel), n.environment(), n.scope, n.botVersion(), n.resourceSegment()}),
+		id: strings.Clone(n.id), user: strings.Clone(n.user.id), start: n.start, end: n.end, voice: n.trace.voice,
+		origin: unique.Make(origin{n.bot, cmp.Or(n.channel, channel), environmentOf(n), n.scope, n.botVersion(), n.resourceSegment()}),
 		trace:  n.trace.key, signature: n.signature(), rank: n.replyRank(), bareCall: n.isChatCall(), progress: progress{lastActivity: n.end},
 	}
 	t.conversation = conversation{t.origin.Value().bot, strings.Clone(of.id)}
-	t.exchange = &exchange{turn: t, roots: []*node{n}, reply: n, step: n.Step}
+	t.exchange = &exchange{turn: t, roots: []*node{n}, reply: n, step: n.chatStep}
 	if !n.isFinalRoot() {
 		t.missingParent, t.lastStepEnd, t.lastStepFailed = keyOf(n.Span.parent), n.end, n.failed()
 	}
@@ -86,7 +86,7 @@ func newTurn(n *node, of conversation) *turn {
 // the turn has been answered, or on a voice turn.
 func (t *turn) join(n *node, w *Completed) {
 	if t.awaitsParent || t.awaitsToolUntil != 0 {
-		t.resume(n.Step, w)
+		t.resume(n.chatStep, w)
 	}
 	if e := t.include(n); e != nil {
 		if t.end = max(t.end, n.end); e.reply == nil || n.end > e.reply.end {
@@ -98,7 +98,7 @@ func (t *turn) join(n *node, w *Completed) {
 // proceed adds the next step of a tool loop, or a retry, to the turn.
 func (t *turn) proceed(n *node, w *Completed) {
 	if t.exchange == nil && !t.hasAnswer && !t.voice {
-		t.resume(n.Step, w)
+		t.resume(n.chatStep, w)
 	}
 	t.join(n, w)
 }
@@ -136,7 +136,7 @@ func (t *turn) include(n *node) *exchange {
 
 // resume prepares the answer of a turn that was counted while it was still running, and attributes
 // it to the step s.
-func (t *turn) resume(s *Step, w *Completed) {
+func (t *turn) resume(s *chatStep, w *Completed) {
 	t.awaitsParent, t.awaitsToolUntil, t.exchange = false, 0, &exchange{turn: t, step: s, lateAnswer: true}
 	w.exchanges = append(w.exchanges, t.exchange)
 }
@@ -162,9 +162,11 @@ func (c *TurnAssembler) finalize(e *exchange) {
 	}
 	e.answered = !e.decidingSpan().failed()
 	for _, root := range e.roots {
-		e.language = cmp.Or(e.language, root.find(language))
+		if named := root.findSpan(hasLanguage); named != nil {
+			e.language = cmp.Or(e.language, named.text(language))
+		}
 		if e.agent == nil {
-			e.agent = root.firstAgent()
+			e.agent = root.findSpan((*chatStep).IsAgent)
 		}
 	}
 	if !e.lateAnswer {
@@ -184,7 +186,7 @@ func (c *TurnAssembler) finalize(e *exchange) {
 // the turn's LLM calls, for example because the context was not passed on, the last call decides.
 func (e *exchange) decidingSpan() *node {
 	callsAreElsewhere := e.lastCall != nil && e.reply.contents.lastCall == nil
-	if e.reply.cause == canceled && callsAreElsewhere && e.lastCall.hasOutput() {
+	if e.reply.wasCanceled() && callsAreElsewhere && hasOutput(e.lastCall) {
 		return e.lastCall
 	}
 	return e.reply
@@ -194,13 +196,14 @@ func (e *exchange) decidingSpan() *node {
 func (e *exchange) describe() {
 	first := e.roots[0]
 	if named := e.findUser(); named != nil {
-		e.user, e.summary.UserAttribute = named.UserID()
+		e.user = named.user.id
+		e.summary.UserAttribute = named.user.attribute
 	}
 	if e.voice {
 		e.user = first.trace.caller()
 	}
 	e.user = strings.Clone(e.user)
-	_, e.summary.ConversationAttribute = first.Conversation()
+	e.summary.ConversationAttribute = first.chat.attribute
 	e.summary.Connection = first.isConnection()
 	// An agent can report tool results as user messages, and one longer history can be a coincidence.
 	e.summary.SeveralMessages = !e.voice && first.kind != event.AgentFinished && first.contents.newMessages > 1
@@ -224,17 +227,17 @@ func (e *exchange) awaitsTool() bool {
 
 // findUser returns the first of the turn's spans that has a user ID, or else the nearest such span
 // around them. It returns nil if there is none.
-func (e *exchange) findUser() *node {
+func (e *exchange) findUser() *chatStep {
 	for _, root := range e.roots {
-		if named := root.findSpan(user); named != nil {
+		if named := root.findSpan(hasUser); named != nil {
 			return named
 		}
 	}
 	for _, root := range e.roots {
 		around := root.parent
-		for level := 0; level < maxLevels && around != nil && around.Step != nil; level++ {
-			if around.text(user) != "" {
-				return around
+		for level := 0; level < maxLevels && around != nil && around.chatStep != nil; level++ {
+			if around.user.id != "" {
+				return around.chatStep
 			}
 			around = around.parent
 		}
@@ -242,41 +245,37 @@ func (e *exchange) findUser() *node {
 	return nil
 }
 
-// find returns the value of a field in the span or, failing that, in its first descendant that has
-// the field.
-func (n *node) find(f field) string {
-	if found := n.findSpan(f); found != nil {
-		return found.text(f)
-	}
-	return ""
-}
-
-func (n *node) findSpan(f field) *node {
-	if n.text(f) != "" {
-		return n
+// findSpan returns the span or else its first waiting descendant that passes the test. It returns nil if there is none.
+func (n *node) findSpan(test func(*chatStep) bool) *chatStep {
+	if test(n.chatStep) {
+		return n.chatStep
 	}
 	for _, child := range n.children {
-		if child.Step == nil {
+		if child.chatStep == nil {
 			continue
 		}
-		if found := child.findSpan(f); found != nil {
+		if found := child.findSpan(test); found != nil {
 			return found
 		}
 	}
 	return nil
 }
 
-func (n *node) firstAgent() *Step {
-	if n.kind == event.AgentFinished {
-		return n.Step
-	}
-	for _, child := range n.children {
-		if child.Step == nil {
-			continue
-		}
-		if s := child.firstAgent(); s != nil {
-			return s
-		}
-	}
-	return nil
+func hasUser(s *chatStep) bool     { return s.user.id != "" }
+func hasLanguage(s *chatStep) bool { return s.text(language) != "" }
+
+func (t *turn) userID() string { return shortenID(cmp.Or(t.user, t.conversation.id)) }
+
+// eventSegment returns the segment of the turn's events, or "".
+func (t *turn) eventSegment() string {
+	return cmp.Or(t.segment.String(), t.origin.Value().resourceSegment)
 }
+
+// chatID returns the conversation ID as events have it.
+func (t *turn) chatID() string { return shortenID(t.conversation.id) }
+
+// source returns the bot, channel, environment and version of the turn.
+func (t *turn) source() origin { return t.origin.Value() }
+
+// isLate reports whether the turn was counted only after it had given up waiting for a parent span.
+func (t *turn) isLate() bool { return t.missingParent != 0 }

@@ -43,13 +43,12 @@ func NewTurnAssembler() *TurnAssembler {
 func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 	c.now = max(c.now, at)
 	added := make([]*node, 0, len(spans))
-	var scored []*Step
-	for _, span := range spans {
-		s := &Step{} // allocated one by one, because one waiting span must not keep the others in memory
-		s.recognize(span, path)
-		if s.isScore() {
+	var scored []*classifiedStep
+	for _, decoded := range spans {
+		s := newChatStep(classify(decoded, path)) // allocated one by one, because one waiting span must not keep the others in memory
+		if s.IsScore() {
 			if c.addScore(s) {
-				scored = append(scored, s)
+				scored = append(scored, s.classifiedStep)
 			}
 			continue
 		}
@@ -68,7 +67,7 @@ func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 		}
 		added = append(added, n)
 		if len(s.evaluations) > 0 {
-			scored = append(scored, s)
+			scored = append(scored, s.classifiedStep)
 		}
 	}
 	c.scales.decide(scored) // on arrival, because the spans of one request can be completed at different times
@@ -78,42 +77,6 @@ func (c *TurnAssembler) Add(spans []*Span, path Path, at int64) {
 			c.schedule(n)
 		}
 	}
-}
-
-// Completed holds the spans that are ready to be counted, and the conversation turns, handover
-// requests and user feedback found in them.
-type Completed struct {
-	Evicted Evictions // traces that were dropped or counted early to stay within the memory limits
-	Early   bool      // the spans were counted before their deadline
-
-	steps     []*Step
-	exchanges []*exchange
-	handovers []handover
-	votes     []vote
-}
-
-// Turn summarizes a completed turn for diagnostics.
-type Turn struct {
-	Service                              string
-	Conversation, User                   string // User is empty if the spans do not identify the user
-	ConversationAttribute, UserAttribute string
-	Asked, Answered                      bool
-	Calls                                int  // number of LLM call spans in the turn
-	Connection                           bool // the turn's span is a WebSocket or another long-lived connection
-	SeveralMessages                      bool // the turn's LLM calls show that the user wrote more than once
-}
-
-// Turns returns a summary of each new turn.
-func (w *Completed) Turns() (turns []Turn) {
-	for _, e := range w.exchanges {
-		if !e.lateAnswer {
-			t := e.summary
-			t.Service, t.Conversation, t.User = e.conversation.bot, e.conversation.id, e.user
-			t.Asked, t.Answered = e.asked, e.answered
-			turns = append(turns, t)
-		}
-	}
-	return turns
 }
 
 // Waiting returns the number of spans and ratings that are not counted yet.

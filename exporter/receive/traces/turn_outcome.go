@@ -4,8 +4,6 @@ import (
 	"cmp"
 	"slices"
 
-	trace "go.opentelemetry.io/proto/otlp/trace/v1"
-
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
@@ -32,14 +30,13 @@ func (n *node) failed() bool {
 // child span, normally the child that ended last. Errors in earlier children are ignored, because a
 // retry may have succeeded.
 func (n *node) ending() ending {
-	raisedInLangSmith := n.raised && n.attrs.text(langSmith.attribute) != "" // LangSmith always sets the status to OK
-	isOK := n.status == trace.Status_STATUS_CODE_OK
+	isOK := n.hasStatusOK()
 	switch {
-	case n.errorName != "", raisedInLangSmith:
+	case n.endedWithError():
 		return endsWithError
 	case isOK && !n.isFromFramework(): // the application says that it has handled whatever went wrong
 		return endsWell
-	case n.cause == canceled:
+	case n.wasCanceled():
 		return endsCanceled
 	case n.controlFlow:
 		return endsWell
@@ -62,19 +59,10 @@ func endingOf(n *node) ending {
 // endingDespiteOK returns the ending of a framework's span that has the status OK. Frameworks set that
 // status whatever has happened inside, so the last LLM call or agent run decides.
 func (n *node) endingDespiteOK() ending {
-	if n.isChatCall() && n.hasOutput() {
+	if n.isChatCall() && hasOutput(n) {
 		return endsWell
 	}
 	return endingOf(n.lastChild(func(child *node) bool { return child.contents.hasLLMWork && child.kind != event.ToolCalled }))
-}
-
-// isFromFramework reports whether an LLM framework or its instrumentation has created the span. Logfire
-// and Langfuse also mark the plain spans that an application creates with their SDKs.
-func (n *node) isFromFramework() bool {
-	return n.dedupKey != "" || slices.ContainsFunc(conventions, func(c convention) bool {
-		kind := n.attrs.text(c.attribute)
-		return kind != "" && kind != "span"
-	})
 }
 
 // endingOfLastStep returns the ending of a span that has no status.
@@ -82,7 +70,7 @@ func (n *node) endingOfLastStep() ending {
 	last := n.lastChild(func(child *node) bool { return child.scope == n.scope })
 	// A span that the application has put around a framework often does not record exceptions.
 	reply := n.contents.reply
-	if n.dedupKey == "" && reply != nil && reply.scope != n.scope && reply.kind != event.ToolCalled {
+	if !n.isActivity() && reply != nil && reply.scope != n.scope && reply.kind != event.ToolCalled {
 		if last == nil || last.end <= reply.start {
 			return reply.ending()
 		}
@@ -97,7 +85,7 @@ func (n *node) endingOfLastStep() ending {
 	}
 	// A later LLM call, tool call or agent run from another instrumentation may have succeeded.
 	recovered := slices.ContainsFunc(n.children, func(child *node) bool {
-		return child.Step != nil && child.hasOwnEvent() && child.end > last.end && !child.failed()
+		return child.chatStep != nil && child.isActivity() && child.end > last.end && !child.failed()
 	})
 	if recovered {
 		return endsWell
@@ -108,7 +96,7 @@ func (n *node) endingOfLastStep() ending {
 // lastChild returns the waiting child that ended last among those that pass the test, or nil.
 func (n *node) lastChild(test func(child *node) bool) (last *node) {
 	for _, child := range n.children {
-		if child.Step == nil || child.evaluationOnly || !test(child) {
+		if child.chatStep == nil || child.evaluationOnly || !test(child) {
 			continue
 		}
 		if last == nil || child.end > last.end {
@@ -145,11 +133,11 @@ func (o *lastOutput) addOwn(n *node) {
 	switch {
 	case n.isChatCall():
 		o.interval = n.interval()
-		o.produced = o.produced || n.hasOutput()
+		o.produced = o.produced || hasOutput(n)
 	case spoke:
 		o.produced = true
 	case !hasCalls: // an agent's token total says nothing about its last call, unless it is the only evidence
-		o.produced = o.produced || n.hasOutput()
+		o.produced = o.produced || hasOutput(n)
 	}
 }
 
@@ -166,10 +154,10 @@ func (n *node) replySpan() (found *node) {
 		return 2 // an agent run or one of its steps
 	}
 	for _, child := range n.children {
-		if child.Step == nil || child.evaluationOnly {
+		if child.chatStep == nil || child.evaluationOnly {
 			continue
 		}
-		if !child.hasOwnEvent() && child.text(chat) == "" {
+		if !child.isActivity() && child.chat.id == "" {
 			child = child.contents.reply
 		}
 		if child != nil && (found == nil || cmp.Or(cmp.Compare(rank(child), rank(found)), cmp.Compare(child.end, found.end)) > 0) {
@@ -177,4 +165,20 @@ func (n *node) replySpan() (found *node) {
 		}
 	}
 	return found
+}
+
+// reconcileTree applies [reconcileOutcomes] to a span and its waiting descendants.
+func reconcileTree(root *node) {
+	var steps []*classifiedStep
+	var collect func(*node)
+	collect = func(n *node) {
+		steps = append(steps, n.classifiedStep)
+		for _, child := range n.children {
+			if !child.counted {
+				collect(child)
+			}
+		}
+	}
+	collect(root)
+	reconcileOutcomes(steps)
 }

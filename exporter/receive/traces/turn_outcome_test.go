@@ -52,7 +52,7 @@ func TestStatusMessageRevealsOnlyTimeouts(t *testing.T) {
 				require.NoError(t, err)
 				require.NotContains(t, strings.ToLower(string(Pack(spans))), "elapsing", "the message must not be stored")
 				var r pipeline
-				r.translator().Translate(repack(t, spans), &r.dedup, alreadyStored)
+				r.translator().Translate(repack(t, spans), &r.memory, alreadyStored)
 				require.Equal(t, c.want, outcomes(r.events), "JSON: %v", isJSON)
 			}
 		})
@@ -72,7 +72,7 @@ func TestLateStopIsNoTimeoutIfMessagesAreNotRead(t *testing.T) {
 		return nil
 	}))
 	var r pipeline
-	r.translator().Translate(spans, &r.dedup, alreadyStored)
+	r.translator().Translate(spans, &r.memory, alreadyStored)
 	require.Equal(t, []string{"<nil>", "timeout"}, r.dataOf(t, "llm.called", "error"))
 }
 

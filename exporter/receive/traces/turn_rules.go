@@ -54,19 +54,24 @@ func (c *TurnAssembler) count(n *node, w *Completed, done []*node) []*node {
 	if n.shared = n; n.parent != nil && n.parent.turn == n.turn && n.parent.request == n.request {
 		n.shared = n.parent.shared
 	}
-	n.Step.turn, n.inChats, n.firstTurn = n.turn, true, n.turn
+	n.chatStep.turn = n.turn
+	n.firstTurn = n.turn
+	n.nearestChat = n.chat.id
+	if n.parent != nil && n.parent.chatStep != nil {
+		n.nearestChat = cmp.Or(n.chat.id, n.parent.nearestChat)
+	}
 	for _, child := range n.children {
 		if !child.counted {
 			done = c.count(child, w, done)
 		} else if child.awaitsParent() {
-			child.turn.resume(n.Step, w)
+			child.turn.resume(n.chatStep, w)
 		}
 		n.firstTurn = cmp.Or(n.firstTurn, child.firstTurn)
 	}
-	w.steps = append(w.steps, n.Step)
+	w.steps = append(w.steps, n.chatStep)
 	for i := range n.evaluations {
 		if n.evaluations[i].byUser {
-			w.votes = append(w.votes, vote{step: n.Step, index: i, arrivedAt: c.now})
+			w.votes = append(w.votes, vote{step: n.chatStep, index: i, arrivedAt: c.now})
 		}
 	}
 	return append(done, n)
@@ -88,7 +93,7 @@ func (c *TurnAssembler) turnOf(n *node, w *Completed) *turn {
 	if !n.canStartTurn() || n.hasIncidentalID() {
 		return c.turnBeside(n)
 	}
-	of := conversation{n.bot, n.text(chat)}
+	of := conversation{n.bot, n.chat.id}
 	t := c.addToExistingTurn(n, of, w)
 	if t == nil {
 		return c.startTurn(n, of, w)
@@ -130,10 +135,10 @@ func (n *node) enclosingTurn() *turn {
 		return t
 	}
 	named := n
-	if n.text(chat) == "" {
+	if n.chat.id == "" {
 		named = n.contents.named
 	}
-	if named != nil && named.canStartTurn() && (named.text(chat) != t.conversation.id || t.precedesMessageIn(n)) {
+	if named != nil && named.canStartTurn() && (named.chat.id != t.conversation.id || t.precedesMessageIn(n)) {
 		return nil
 	}
 	return t
@@ -148,7 +153,7 @@ func (n *node) continuedTurn() *turn {
 	}
 	for _, known := range n.trace.latestTurns() {
 		if known.missingParent == keyOf(n.Span.parent) && known.start <= n.start && n.start < known.lastStepEnd+minUserPause &&
-			(n.text(chat) == "" || n.text(chat) == known.conversation.id) {
+			(n.chat.id == "" || n.chat.id == known.conversation.id) {
 			if n.end >= known.lastStepEnd {
 				known.lastStepEnd, known.lastStepFailed = n.end, n.failed()
 			}
@@ -163,15 +168,15 @@ func (n *node) continuedTurn() *turn {
 // evidently handles a single user message. Some instrumentations put the ID only on their own calls.
 func (n *node) adoptConversation() {
 	in := n.contents
-	if in.named == nil || in.mixed || n.text(chat) != "" || n.hasRemoteParent() {
+	if in.named == nil || in.mixed || n.chat.id != "" || n.hasRemoteParent() {
 		return
 	}
 	fillsSpan := in.start < n.start+minUserPause && n.end < in.end+minUserPause
 	switch {
 	case n.kind == event.AgentFinished && (!in.paused || in.history > 0 && in.newMessages == 0),
 		n.isChatCall() && !in.paused,
-		n.dedupKey == "" && in.hasTools && !in.paused && fillsSpan:
-		n.attrs.copyField(chat, in.named.attrs)
+		!n.isActivity() && in.hasTools && !in.paused && fillsSpan:
+		n.chat = in.named.chat
 	}
 }
 
@@ -180,34 +185,24 @@ func (n *node) adoptConversation() {
 // replies in a background task.
 func (n *node) adoptRequestIDs() {
 	r := n.request
-	arrivedLate := n.parent != nil && n.parent.Step == nil
+	arrivedLate := n.parent != nil && n.parent.chatStep == nil
 	if !arrivedLate || r == nil || r.idAttribute == "" || r.conversation != keyOf(n.trace.conversation) ||
-		!n.contents.hasLLMWork || n.contents.named != nil || n.text(chat) != "" {
+		!n.contents.hasLLMWork || n.contents.named != nil || n.chat.id != "" {
 		return
 	}
 	if len(r.turns.entries) > 0 && r.turns.get(conversation{n.bot, n.trace.conversation}) == nil {
 		return // the request has a turn with a proper conversation ID
 	}
-	n.attrs.add(customConversation, n.trace.conversation)
-	n.attrs.add(customConversation+customNameSuffix, r.idAttribute)
-	if r.userAttribute != "" && n.find(user) == "" {
-		n.attrs.add(customUser, n.trace.user)
-		n.attrs.add(customUser+customNameSuffix, r.userAttribute)
+	n.chat = identifier{n.trace.conversation, r.idAttribute}
+	if r.userAttribute != "" && n.findSpan(hasUser) == nil {
+		n.user = identifier{n.trace.user, r.userAttribute}
 	}
 }
 
 // canStartTurn reports whether the span n has a conversation ID and can represent a user's message.
 func (n *node) canStartTurn() bool {
-	return n.id != "" && n.text(chat) != "" && !n.evaluationOnly && n.kind != event.ToolCalled && (n.kind != event.LLMCalled || n.isChatCall())
+	return n.id != "" && n.chat.id != "" && !n.evaluationOnly && n.kind != event.ToolCalled && (n.kind != event.LLMCalled || n.isChatCall())
 }
-
-var (
-	// sessionAttributes can identify a visit rather than a conversation. Browser monitoring copies
-	// session.id to all spans of a visit, and several LLM instrumentations use it for the conversation.
-	sessionAttributes = []string{"session.id", "session_id", "sessionId"}
-	// genericAttributes are also found on requests that merely load or change a conversation.
-	genericAttributes = slices.Concat(sessionAttributes, idAttributes("", "conversation", "chat", "thread"), []string{"chat.id"})
-)
 
 // hasIncidentalID reports whether a span has a conversation ID without being a turn. That applies to
 // a connection whose turns have their own spans. It also applies to the spans of an HTTP request with
@@ -216,17 +211,12 @@ func (n *node) hasIncidentalID() bool {
 	if n.isConnection() && n.contents.named != nil {
 		return true
 	}
-	id, attribute := n.Conversation()
-	if !slices.Contains(genericAttributes, attribute) || n.followsConvention() {
+	id, attribute := n.chat.id, n.chat.attribute
+	if !isGenericAttribute(attribute) || n.followsConvention() {
 		return false
 	}
 	automatic := n.hasRemoteParent() || n.request != nil && n.request.conversation == keyOf(id) || strings.Contains(n.scope, "instrumentation")
-	return automatic && (!n.contents.hasLLMWork || n.contents.hasProperID && slices.Contains(sessionAttributes, attribute))
-}
-
-// followsConvention reports whether an LLM instrumentation has created the span.
-func (n *node) followsConvention() bool {
-	return n.dedupKey != "" || slices.ContainsFunc(conventions, func(c convention) bool { return n.attrs.get(c.attribute) != nil })
+	return automatic && (!n.contents.hasLLMWork || n.contents.hasProperID && isSessionAttribute(attribute))
 }
 
 // turnBeside returns the turn of a tool call or LLM call that no turn's span encloses, or nil. A
@@ -237,7 +227,7 @@ func (c *TurnAssembler) turnBeside(n *node) (found *turn) {
 		return nil
 	}
 	candidates := n.trace.latestTurns()
-	if id := n.text(chat); id != "" && c.recentTurns[conversation{n.bot, id}] != nil {
+	if id := n.chat.id; id != "" && c.recentTurns[conversation{n.bot, id}] != nil {
 		candidates = c.recentTurns[conversation{n.bot, id}]
 	}
 	best := unrelated
@@ -324,7 +314,7 @@ func (t *turn) isAccompaniedBy(n *node) bool {
 	case n.signature() != t.signature:
 		return true
 	}
-	otherUser := t.user != "" && n.text(user) != "" && n.text(user) != t.user
+	otherUser := t.user != "" && n.user.id != "" && n.user.id != t.user
 	return n.isChatCall() && !otherUser && !n.request.servesApplication(t) && !t.precedesMessageIn(n)
 }
 
@@ -342,7 +332,7 @@ func (c *TurnAssembler) startTurn(n *node, of conversation, w *Completed) *turn 
 	created := newTurn(n, of)
 	for _, earlier := range n.trace.latestTurns() {
 		if earlier.awaitsParent && earlier.missingParent == created.missingParent {
-			earlier.resume(n.Step, w)
+			earlier.resume(n.chatStep, w)
 		}
 	}
 	of = created.conversation // has its own copies of the strings
@@ -351,8 +341,10 @@ func (c *TurnAssembler) startTurn(n *node, of conversation, w *Completed) *turn 
 		if earlier.start > created.start {
 			continue
 		}
-		if earlier.superseded, created.priorHistory = true, earlier.history; earlier.awaitsToolUntil != 0 {
-			earlier.resume(n.Step, w)
+		earlier.superseded = true
+		created.priorHistory = earlier.history
+		if earlier.awaitsToolUntil != 0 {
+			earlier.resume(n.chatStep, w)
 		}
 	}
 	n.request.remember(created)

@@ -280,7 +280,7 @@ func TestTurnSummaries(t *testing.T) {
 		Asked: true, Answered: true, Calls: 3, Connection: true, SeveralMessages: true,
 	}}, completed.Turns())
 	for _, s := range completed.steps {
-		require.Equal(t, s.toolName() == "talk_to_human", s.IsStrayHandover())
+		require.Equal(t, toolOf(s) == "talk_to_human", s.strayHandover)
 	}
 }
 

@@ -132,7 +132,7 @@ func TestSimultaneousEventsAreOrderedByTurn(t *testing.T) {
 	c.Add((&pipeline{}).spans(attrMap{"service.name": "shop"}, testSpan{"agents/2", 100, 200, agent}, testSpan{"agents/1", 0, 100, agent}), Path{}, int64(second))
 	var kinds []event.Kind
 	translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) { kinds = append(kinds, e.Kind) }}
-	translator.TranslateCompleted(c.Complete(int64(2*second*1e9), HandoverToolMatcher(nil)), &Deduplicator{})
+	translator.TranslateCompleted(c.Complete(int64(2*second*1e9), HandoverToolMatcher(nil)), &Memory{})
 	require.Equal(t, []event.Kind{event.MessageUser, event.MessageBot, event.FeedbackGiven, event.MessageUser, event.MessageBot, event.FeedbackGiven}, kinds)
 }
 
@@ -198,7 +198,7 @@ func TestEverySpanWithoutAnIDIsRejected(t *testing.T) {
 	c.Add(spans, Path{}, 0)
 
 	translator := Translator{Reject: func(*Step, *event.Reject, string) { rejected++ }}
-	translator.TranslateCompleted(c.Complete(int64(GracePeriod), HandoverToolMatcher(nil)), &Deduplicator{})
+	translator.TranslateCompleted(c.Complete(int64(GracePeriod), HandoverToolMatcher(nil)), &Memory{})
 
 	require.Equal(t, 2, rejected)
 }

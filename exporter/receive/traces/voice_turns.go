@@ -14,15 +14,15 @@ func (c *TurnAssembler) voiceTurnOf(n *node, w *Completed) *turn {
 		if !n.isVoiceTurn() || n.trace.conversation == "" {
 			return nil
 		}
-		t := c.startTurn(n, conversation{n.bot, cmp.Or(n.text(chat), n.trace.conversation)}, w)
-		t.exchange.followsSpeech, n.trace.userSpokeLast = n.trace.userSpokeLast, n.name == userTurn
+		t := c.startTurn(n, conversation{n.bot, cmp.Or(n.chat.id, n.trace.conversation)}, w)
+		t.exchange.followsSpeech, n.trace.userSpokeLast = n.trace.userSpokeLast, n.isUserTurn()
 		return t
 	}
 	first := n.parent.turn
 	current := cmp.Or(first.lastSplit, first)
 	// Pipecat starts a turn span only when the user speaks after a spoken reply. One span therefore
 	// covers all typed messages, and also a failed turn together with the next turn.
-	if first.exchange != nil && n.parent.Step != nil && n.parent.attrs.get(turnNumber) != nil && current.precedesVoiceMessage(n) {
+	if first.exchange != nil && n.parent.chatStep != nil && n.parent.voiceTurnNumber() != "" && current.precedesVoiceMessage(n) {
 		current = c.startTurn(n, first.conversation, w)
 		first.lastSplit = current
 	}
@@ -40,34 +40,31 @@ func (t *turn) precedesVoiceMessage(n *node) bool {
 func (e *exchange) finalizeVoice(n *node) {
 	latency, hasLatency := n.latency()
 	switch {
-	case n.name == userTurn: // the user's message is complete when the speech ends
+	case n.isUserTurn(): // the user's message is complete when the speech ends
 		e.answered, e.askedAt = false, n.end
-	case n.name == agentTurn:
-		e.asked = n.attrs.flag(hasUserInput) && !e.followsSpeech && !hasLatency // only speech has a latency
+	case n.isAgentTurn():
+		e.asked = n.hasUserInput() && !e.followsSpeech && !hasLatency // only speech has a latency
 	case e.firstCall == nil: // the first turn starts with the call, so it may be a fixed greeting
-		callsWereCounted := slices.ContainsFunc(n.children, func(child *node) bool { return child.Step == nil })
-		e.asked = hasLatency || n.attrs.text(turnNumber) != "1" || callsWereCounted
+		callsWereCounted := slices.ContainsFunc(n.children, func(child *node) bool { return child.chatStep == nil })
+		e.asked = hasLatency || n.voiceTurnNumber() != "1" || callsWereCounted
 	case e.firstCall.lastRole() != "":
 		e.asked, e.answered = e.firstCall.lastRole() == roleUser, !e.lastCall.failed()
 		if !hasLatency {
 			e.askedAt, e.answeredAt = e.firstCall.start, e.lastCall.end
 		}
 	}
-	if hasLatency && n.name != userTurn {
+	if hasLatency && !n.isUserTurn() {
 		e.answeredAt = min(n.end, n.start+uint64(latency*1e9))
 	}
 }
 
-// participantKind is the attribute that says whether LiveKit's participant is the AI agent itself.
-const participantKind = "lk.participant_kind"
-
 // noteCaller records the user ID of a span, for the turns of a voice agent. LiveKit puts the identity of
 // the AI agent into the same attribute, so an ID without a participant kind is only a fallback.
-func (t *traceTree) noteCaller(s *Step) {
-	id, attribute := s.UserID()
-	kind := s.attrs.text(participantKind)
+func (t *traceTree) noteCaller(s *chatStep) {
+	id, attribute := s.user.id, s.user.attribute
+	kind := s.participantKind()
 	certainty := probableUser
-	if kind != "" || !strings.HasPrefix(attribute, "lk.") || s.name == userTurn {
+	if kind != "" || !strings.HasPrefix(attribute, "lk.") || s.isUserTurn() {
 		certainty = certainUser
 	}
 	if id != "" && !strings.HasSuffix(kind, "AGENT") && certainty > t.userCertainty {

@@ -20,7 +20,7 @@ import (
 type turnAssembler struct {
 	*Store
 	chats          *traces.TurnAssembler
-	dedup          traces.Deduplicator
+	memory         traces.Memory
 	translator     traces.Translator
 	isHandoverTool func(tool string) bool
 	clock          int64 // Unix nanoseconds
@@ -116,7 +116,7 @@ func (a *turnAssembler) completeUntil(end int64, m *stream.Message, out *output,
 			a.host.Evicted(completed.Evicted)
 		}
 		if (sequenced[*nats.Msg]{seq: m.Seq, republishFrom: m.Time}).covered(done) { // no event would be published
-			completed.Remember(&a.dedup)
+			completed.Remember(&a.memory.Deduplicator)
 			continue
 		}
 		a.translate(completed, m, out, done)
@@ -151,7 +151,7 @@ func (a *turnAssembler) translate(completed *traces.Completed, m *stream.Message
 	if a.MaxPast > 0 {
 		completed.CorrectClocks(time.Now(), a.MaxPast, a.MaxFuture)
 	}
-	outcome.Steps = a.translator.TranslateCompleted(completed, &a.dedup)
+	outcome.Steps = a.translator.TranslateCompleted(completed, &a.memory)
 	if !replayed {
 		outcome.Turns = completed.Turns()
 		a.host.Translated(&outcome)

@@ -1,0 +1,67 @@
+package traces
+
+import "cmp"
+
+// Completed holds the spans that are ready to be counted, and the conversation turns, handover
+// requests and user feedback found in them.
+type Completed struct {
+	Evicted Evictions // traces that were dropped or counted early to stay within the memory limits
+	Early   bool      // the spans were counted before their deadline
+
+	steps     []*chatStep
+	exchanges []*exchange
+	handovers []handover
+	votes     []vote
+}
+
+// Turn summarizes a completed turn for diagnostics.
+type Turn struct {
+	Service                              string
+	Conversation, User                   string // User is empty if the spans do not identify the user
+	ConversationAttribute, UserAttribute string
+	Asked, Answered                      bool
+	Calls                                int  // number of LLM call spans in the turn
+	Connection                           bool // the turn's span is a WebSocket or another long-lived connection
+	SeveralMessages                      bool // the turn's LLM calls show that the user wrote more than once
+}
+
+// Turns returns a summary of each new turn.
+func (w *Completed) Turns() (turns []Turn) {
+	for _, e := range w.exchanges {
+		if !e.lateAnswer {
+			t := e.summary
+			t.Service, t.Conversation, t.User = e.conversation.bot, e.conversation.id, e.user
+			t.Asked, t.Answered = e.asked, e.answered
+			turns = append(turns, t)
+		}
+	}
+	return turns
+}
+
+// Remember finds the duplicates among the completed spans and the spans that d has seen, and gives the turns their segments.
+// Call it once, even if the events are already stored, because later spans depend on the result.
+func (w *Completed) Remember(d *Deduplicator) {
+	classified := make([]*classifiedStep, len(w.steps))
+	for i, s := range w.steps {
+		classified[i] = s.classifiedStep
+	}
+	for i, merged := range d.stream(classified) {
+		w.steps[i].merged = merged
+	}
+	w.assignSegments()
+}
+
+// assignSegments gives each turn without a segment the segment of its own span, or else that of the
+// first of its other spans that has one.
+func (w *Completed) assignSegments() {
+	for _, e := range w.exchanges {
+		if !e.lateAnswer {
+			e.segment = cmp.Or(e.segment, e.step.merged.segment)
+		}
+	}
+	for _, s := range w.steps {
+		if s.turn != nil {
+			s.turn.segment = cmp.Or(s.turn.segment, s.merged.segment)
+		}
+	}
+}
