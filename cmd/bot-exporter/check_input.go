@@ -15,7 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/rows"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/inputfile"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
@@ -110,5 +110,5 @@ func textOrTraces(file io.Reader) (io.Reader, error) {
 func startsWithTraces(in *bufio.Reader) bool {
 	_, _ = in.Peek(1)                   // Fill the buffer. A later read reports any error.
 	prefix, _ := in.Peek(in.Buffered()) // Peeking further could block on a pipe.
-	return traces.IsTraces(prefix)
+	return span.IsTraces(prefix)
 }

@@ -13,6 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/diagnostics"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // addTraceFlags adds the flags that make check treat saved traces as a receiver with the same flags would. The returned function reads
@@ -23,7 +25,7 @@ func addTraceFlags(c *kingpin.CmdClause) func(cli.WarnFunc) (traces.Explainer, e
 		return f.PlaceHolder("NAME").Default(defaults...).Strings()
 	}
 	bots := list("receive.chats", "Name of a bot whose chats are counted even without bot.chats=true.")
-	tools := list("receive.chats.human-tool", "Name of a tool that hands a chat over to a human agent.", traces.HandoverTools...)
+	tools := list("receive.chats.human-tool", "Name of a tool that hands a chat over to a human agent.", turns.HandoverTools...)
 	conversation := list("receive.chats.conversation-attribute", "Attribute that holds the conversation ID.")
 	user := list("receive.chats.user-attribute", "Attribute that holds the user ID.")
 	version := list("receive.version-attribute", "Attribute that holds the version of the bot.")
@@ -33,7 +35,7 @@ func addTraceFlags(c *kingpin.CmdClause) func(cli.WarnFunc) (traces.Explainer, e
 		if err := flags.Resolve(warn); err != nil {
 			return traces.Explainer{}, err
 		}
-		return traces.Explainer{ChatBots: cli.SplitNames(*bots), HandoverTools: cli.SplitNames(*tools), Attributes: traces.AttributeNames{
+		return traces.Explainer{ChatBots: cli.SplitNames(*bots), HandoverTools: cli.SplitNames(*tools), Attributes: span.AttributeNames{
 			Conversation: cli.SplitNames(*conversation), User: cli.SplitNames(*user),
 			Version: cli.SplitNames(*version), Segment: cli.SplitNames(*segment),
 		}}, nil

@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/prices"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // pricer adds a cost to LLM call events that have none.
@@ -34,7 +34,7 @@ type pricer struct {
 // event keeps it the same on a replay, even if prices have changed. The payload is unchanged if the
 // event already has a cost, has no tokens or is not in USD, if any of its tokens have no price, or
 // if the result would be too large.
-func (p *pricer) addCost(e *event.Event, header map[string][]string, payload []byte, bill traces.PricingDetails) []byte {
+func (p *pricer) addCost(e *event.Event, header map[string][]string, payload []byte, bill span.PricingDetails) []byte {
 	if p.list == nil || e.Kind != event.LLMCalled || e.HasCost || e.Tokens.Input+e.Tokens.Output == 0 || e.Currency != event.DefaultCurrency {
 		return payload
 	}
@@ -54,8 +54,8 @@ func (p *pricer) addCost(e *event.Event, header map[string][]string, payload []b
 }
 
 // cost returns the cost of an LLM call in USD, or the reason why it is unknown.
-func (p *pricer) cost(e *event.Event, bill traces.PricingDetails) (float64, error) {
-	m, err := p.list.List().Find(traces.NormalizeProvider(e.Provider), bill.ResponseModel, e.Model)
+func (p *pricer) cost(e *event.Event, bill span.PricingDetails) (float64, error) {
+	m, err := p.list.List().Find(span.NormalizeProvider(e.Provider), bill.ResponseModel, e.Model)
 	if err != nil {
 		return 0, err
 	}

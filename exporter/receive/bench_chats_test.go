@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -98,12 +98,12 @@ func benchReader(b *testing.B) {
 	in.count(load, 1) // creates the span stream
 	took := cpuDuring(b, func() {
 		for n := 2; n <= 1+cpuRequests; n++ {
-			var spans []*traces.Span
-			require.NoError(b, traces.Spans(bytes.NewReader(load.Request(n)), false, func(s *traces.Span) error {
+			var spans []*span.Span
+			require.NoError(b, span.Read(bytes.NewReader(load.Request(n)), false, func(s *span.Span) error {
 				spans = append(spans, s)
 				return nil
 			}))
-			_, err := in.js.Publish(b.Context(), "bot.events_spans.spans", traces.Pack(spans))
+			_, err := in.js.Publish(b.Context(), "bot.events_spans.spans", span.Pack(spans))
 			require.NoError(b, err)
 		}
 		in.await(load, 1+cpuRequests)

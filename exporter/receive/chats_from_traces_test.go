@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -75,7 +75,7 @@ func TestChatsAreCountedOnceAcrossReceiversAndRestarts(t *testing.T) {
 func TestLargeTurnIsPublishedForOneUser(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: ChatConfig{Bots: []string{"parcels"}, HandoverTools: traces.HandoverTools}})
+	r := newReceiver(t, Config{Prices: "internal/prices/testdata/prices.json", Chats: ChatConfig{Bots: []string{"parcels"}, HandoverTools: turns.HandoverTools}})
 	const tools = 300
 	request := strings.Replace(receivetest.TurnTrace(""), `"boolValue": true`, `"boolValue": false`, 1)
 	last := request[strings.LastIndex(request, `{"traceId"`):strings.LastIndex(request, "]}]}]}")]
@@ -111,7 +111,7 @@ const spanStream = "BOT_EVENTS_SPANS"
 // not yet processed.
 func receiverWithTurn(t *testing.T) *receiver {
 	t.Helper()
-	r := newReceiver(t, Config{Chats: ChatConfig{HandoverTools: traces.HandoverTools}})
+	r := newReceiver(t, Config{Chats: ChatConfig{HandoverTools: turns.HandoverTools}})
 	r.sendTurn("shop")
 	return r
 }
@@ -131,7 +131,7 @@ func (r *receiver) awaitEvents(n int) {
 func TestReaderFindsSpanStreamThatAnotherReceiverCreates(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	idle := newReceiver(t, Config{Chats: ChatConfig{HandoverTools: traces.HandoverTools}})
+	idle := newReceiver(t, Config{Chats: ChatConfig{HandoverTools: turns.HandoverTools}})
 	lookups, err := idle.Conn.SubscribeSync("$JS.EVENT.ADVISORY.API")
 	require.NoError(t, err)
 	idle.run()
@@ -184,7 +184,7 @@ func TestReaderReplacesBrokenConsumer(t *testing.T) {
 func TestEvictedTracesAreCounted(t *testing.T) {
 	r := newReceiver(t, Config{})
 
-	r.Handler.(*Receiver).server.spanHost().Evicted(traces.Evictions{Finished: 3, Recent: 2})
+	r.Handler.(*Receiver).server.spanHost().Evicted(turns.Evictions{Finished: 3, Recent: 2})
 
 	require.EqualValues(t, 3, r.metric("bot_exporter_receive_evicted_traces_total", `state="finished"`))
 	require.EqualValues(t, 2, r.metric("bot_exporter_receive_evicted_traces_total", `state="recent"`))

@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // ingestCloudEvents publishes the events of a request, which holds either one CloudEvent in
@@ -19,7 +19,7 @@ import (
 func (s *server) ingestCloudEvents(r *request) error {
 	r.status = http.StatusAccepted
 	if isProtobuf(r.Request) {
-		return traces.Misrouted("resourceSpans") // a protobuf body is most likely OTLP traces
+		return span.Misrouted("resourceSpans") // a protobuf body is most likely OTLP traces
 	}
 	text, err := r.readText()
 	if err != nil {
@@ -47,7 +47,7 @@ func (s *server) ingestCloudEvents(r *request) error {
 			} else if decoder.Decode(header, payload, &e) != nil {
 				continue // cannot happen, because validate has decoded this payload
 			}
-			m := s.publisher.Message(&e, header, s.pricer.addCost(&e, header, payload, traces.PricingDetails{}))
+			m := s.publisher.Message(&e, header, s.pricer.addCost(&e, header, payload, span.PricingDetails{}))
 			s.publisher.TrackID(m, e.Kind)
 			if exporter.IsChatEvent(&e) {
 				s.diagnostics.ChatEvent(e.Bot)

@@ -8,7 +8,7 @@ import (
 
 	"github.com/go-json-experiment/json/jsontext"
 
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // detectMisroutedOTLP checks whether a body that was sent as CloudEvents is really OTLP/JSON. If
@@ -22,7 +22,7 @@ func detectMisroutedOTLP(text []byte) error {
 	if err != nil || name.String() == "specversion" {
 		return nil
 	}
-	return traces.Misrouted(name.String())
+	return span.Misrouted(name.String())
 }
 
 // collapseSlashes removes empty path segments, as in //v1/traces, which SDKs produce if their

@@ -18,6 +18,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
@@ -91,7 +92,7 @@ func FuzzTraces(f *testing.F) {
 			err = traces.Explain(saved, event.Config{}, func(f traces.Explanation) { all = append(all, f) })
 			return all, err
 		}
-		traces.IsTraces(saved)
+		span.IsTraces(saved)
 		_, _ = explain(saved)
 		var data trace.TracesData
 		if (proto.UnmarshalOptions{DiscardUnknown: true}).Unmarshal(saved, &data) != nil {
@@ -99,7 +100,7 @@ func FuzzTraces(f *testing.F) {
 		}
 		wire := []byte(marshalProto(t, &data))
 		want, err := explain(wire)
-		if err != nil || !traces.IsTraces(wire) { // the input is empty or holds metrics
+		if err != nil || !span.IsTraces(wire) { // the input is empty or holds metrics
 			return
 		}
 		inJSON, ok := marshalOTLPJSON(&data)

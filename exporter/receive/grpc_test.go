@@ -41,7 +41,7 @@ import (
 	"google.golang.org/protobuf/types/known/emptypb"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -107,8 +107,8 @@ func (c grpcClient) export(ctx context.Context, message string, options ...grpc.
 // spanMessage returns a trace request with one LLM call, padded with an unknown field of the given size.
 func spanMessage(t testing.TB, padding int) string {
 	t.Helper()
-	span := strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}`, "SPAN", "").Replace(oneSpan)
-	return marshalProto(t, parseOTLPJSON(t, span)) + string(appendBytesField(nil, protowire.MaxValidNumber, make([]byte, padding)))
+	request := strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}`, "SPAN", "").Replace(oneSpan)
+	return marshalProto(t, parseOTLPJSON(t, request)) + string(appendBytesField(nil, protowire.MaxValidNumber, make([]byte, padding)))
 }
 
 func framed(flag byte, message string) string {
@@ -424,11 +424,11 @@ func FuzzGRPC(f *testing.F) {
 }
 
 func TestCustomAttributeNamesApplyToEveryRoute(t *testing.T) {
-	span := strings.NewReplacer("RESOURCE", `{"key": "app.build", "value": {"stringValue": "b17"}}`, "SPAN", "").Replace(oneSpan)
-	message := marshalProto(t, parseOTLPJSON(t, span))
+	request := strings.NewReplacer("RESOURCE", `{"key": "app.build", "value": {"stringValue": "b17"}}`, "SPAN", "").Replace(oneSpan)
+	message := marshalProto(t, parseOTLPJSON(t, request))
 	for _, route := range []string{"gRPC", "/v1/traces", "/shop/web/v1/traces", "/api/public/otel/v1/traces", "/shop/web/api/public/otel/v1/traces"} {
 		t.Run(route, func(t *testing.T) {
-			r := newReceiver(t, Config{Attributes: traces.AttributeNames{Version: []string{"app.build"}}})
+			r := newReceiver(t, Config{Attributes: span.AttributeNames{Version: []string{"app.build"}}})
 			if route == "gRPC" {
 				require.NoError(t, r.dialGRPC().export(t.Context(), message).Err())
 			} else {

@@ -26,6 +26,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/spanlog"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 const (
@@ -58,8 +59,8 @@ type Config struct {
 	Stopping <-chan struct{} // closed when shutdown begins, from which time the Receiver is not ready; may be nil
 
 	Chats        ChatConfig
-	Attributes   traces.AttributeNames // the user's own names for span attributes
-	MaxOTLPBytes int64                 // maximum size of a decompressed OTLP request in bytes; DefaultMaxOTLPBytes if 0
+	Attributes   span.AttributeNames // the user's own names for span attributes
+	MaxOTLPBytes int64               // maximum size of a decompressed OTLP request in bytes; DefaultMaxOTLPBytes if 0
 }
 
 // DefaultMaxOTLPBytes is the request size limit that the OTLP specification recommends.

@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -187,7 +187,7 @@ func TestRequestsLeakNoResources(t *testing.T) {
 	publisher := r.newPublisher("")
 	s := &server{publisher: publisher, smallSlots: make(chan struct{}, maxSmallRequests), largeSlots: make(chan struct{}, maxLargeRequests), prefetchSlots: make(chan struct{}, maxPrefetching), Config: Config{Log: slog.New(slog.DiscardHandler)}}
 	s.registerMetrics(prometheus.NewRegistry(), nil)
-	events, spans := s.ingestHandler("cloudevents", maxBody, s.ingestCloudEvents), s.ingestHandler("otlp", maxBody, s.ingestOTLP(traces.Spans))
+	events, spans := s.ingestHandler("cloudevents", maxBody, s.ingestCloudEvents), s.ingestHandler("otlp", maxBody, s.ingestOTLP(span.Read))
 	span := strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}`, "SPAN", "").Replace(oneSpan)
 	canceled, cancel := context.WithCancel(t.Context())
 	cancel()

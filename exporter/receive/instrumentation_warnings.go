@@ -8,6 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // observe passes the result of a translation to the diagnostics, and counts the spans that produced no event.
@@ -28,7 +29,7 @@ func (c *ignoredSpans) count(steps []*traces.Step) {
 	ignored := map[string]int{}
 	for _, s := range steps {
 		if s.Ignored() {
-			ignored[s.Instrumentation()]++
+			ignored[s.Scope()]++
 		}
 	}
 	c.mu.Lock()
@@ -37,6 +38,6 @@ func (c *ignoredSpans) count(steps []*traces.Step) {
 		c.scopes = metric.NewLimit(self.IgnoredSpans.Labels[0].Limit)
 	}
 	for scope, n := range ignored {
-		c.counter.WithLabelValues(c.scopes.Admit(traces.TruncateName(scope))).Add(float64(n))
+		c.counter.WithLabelValues(c.scopes.Admit(span.TruncateName(scope))).Add(float64(n))
 	}
 }

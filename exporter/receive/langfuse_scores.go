@@ -9,7 +9,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // maxScoresPerRequest limits the memory of a request and the size of its response. Langfuse's SDKs send
@@ -128,13 +128,13 @@ func (s *server) deleteScore(r *request) error {
 	if s.Chats.Conn == nil {
 		return nil
 	}
-	return newTranslation(s, r).storeSpans([]*traces.Span{traces.ScoreDeletion(r.PathValue("id"), time.Now())})
+	return newTranslation(s, r).storeSpans([]*span.Span{span.ScoreDeletion(r.PathValue("id"), time.Now())})
 }
 
 // scoreBatch collects the scores of one request.
 type scoreBatch struct {
 	*translation
-	needTurn, complete []*traces.Span
+	needTurn, complete []*span.Span
 	skipped            map[event.Reason]skippedScores
 }
 
@@ -156,11 +156,11 @@ func (b *scoreBatch) addEvent(text []byte) (id string, err error) {
 	}
 	switch err := json.Unmarshal(text, &e); {
 	case err != nil:
-		return e.ID, b.skip(traces.ScoreError{Reason: event.Malformed, Text: "the event is not an object with an id, a type and a body"})
+		return e.ID, b.skip(span.ScoreError{Reason: event.Malformed, Text: "the event is not an object with an id, a type and a body"})
 	case e.Type == "sdk-log": // the SDK's own debug output
 		return e.ID, nil
 	case e.Type != "score-create":
-		return e.ID, b.skip(traces.ScoreError{Reason: event.UnknownType, Text: useOTLP})
+		return e.ID, b.skip(span.ScoreError{Reason: event.UnknownType, Text: useOTLP})
 	}
 	at, err := time.Parse(time.RFC3339Nano, e.Timestamp)
 	if err != nil {
@@ -175,8 +175,8 @@ func (b *scoreBatch) addEvent(text []byte) (id string, err error) {
 // A vote always needs its turn. An evaluation needs its turn only to find its bot, so it is counted
 // immediately if the path names the bot.
 func (b *scoreBatch) add(text []byte, at time.Time) (id string, err error) {
-	score, err := traces.DecodeScore(text, at)
-	if invalid, ok := errors.AsType[traces.ScoreError](err); ok {
+	score, err := span.DecodeScore(text, at)
+	if invalid, ok := errors.AsType[span.ScoreError](err); ok {
 		return score.ID, b.skip(invalid)
 	}
 	switch hasBot := b.Path.Bot != ""; {
@@ -186,13 +186,13 @@ func (b *scoreBatch) add(text []byte, at time.Time) (id string, err error) {
 		b.complete = append(b.complete, score.Span)
 	default:
 		const noBot = "the score has no bot; append /BOT/CHANNEL to the base URL"
-		return score.ID, b.skip(traces.ScoreError{Reason: event.MissingField, Text: noBot, Valid: true})
+		return score.ID, b.skip(span.ScoreError{Reason: event.MissingField, Text: noBot, Valid: true})
 	}
 	return score.ID, nil
 }
 
 // skip records an item that cannot be counted. It returns the error for the sender, which is nil for a valid score.
-func (b *scoreBatch) skip(why traces.ScoreError) error {
+func (b *scoreBatch) skip(why span.ScoreError) error {
 	skipped := b.skipped[why.Reason]
 	b.skipped[why.Reason] = skippedScores{count: skipped.count + 1, example: cmp.Or(skipped.example, why.Text)}
 	if why.Valid {

@@ -19,7 +19,7 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
 
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
@@ -139,16 +139,16 @@ func TestChunkedTranslationStoresAllEvents(t *testing.T) {
 		s.registerMetrics(prometheus.NewRegistry(), nil)
 		s.bufferedSpanBytes.Add(maxBufferedSpanBytes)
 		var request strings.Builder
-		before, span, _ := strings.Cut(strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}`, "SPAN", "").Replace(oneSpan), "\n")
-		span = strings.TrimSuffix(span, "]}]}]}")
+		before, encoded, _ := strings.Cut(strings.NewReplacer("RESOURCE", `{"key": "service.name", "value": {"stringValue": "shop"}}`, "SPAN", "").Replace(oneSpan), "\n")
+		encoded = strings.TrimSuffix(encoded, "]}]}]}")
 		for i := range spans {
-			request.WriteString(strings.Replace(span, "0000000000000001", fmt.Sprintf("%016x", i+1), 1) + ",")
+			request.WriteString(strings.Replace(encoded, "0000000000000001", fmt.Sprintf("%016x", i+1), 1) + ",")
 		}
 		body := before + strings.TrimSuffix(request.String(), ",") + "]}]}]}"
 		req := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/v1/traces", strings.NewReader(body))
 		req.Header.Set("Content-Type", jsonType)
 		w := httptest.NewRecorder()
-		s.ingestHandler("otlp", DefaultMaxOTLPBytes, s.ingestOTLP(traces.Spans))(w, req)
+		s.ingestHandler("otlp", DefaultMaxOTLPBytes, s.ingestOTLP(span.Read))(w, req)
 		require.EqualValues(t, maxBufferedSpanBytes, s.bufferedSpanBytes.Load())
 		if w.Code == http.StatusOK {
 			require.InDelta(t, spans, promtest.ToFloat64(s.received.WithLabelValues("otlp")), 0, "each chunk is counted once")

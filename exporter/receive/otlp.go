@@ -15,6 +15,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/spanlog"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 const (
@@ -31,7 +33,7 @@ const (
 
 // otlpHandlers returns the handlers for the signals "traces" and "logs". All routes and protocols share them.
 func (s *server) otlpHandlers() map[string]http.HandlerFunc {
-	decoder := traces.NewDecoder(s.Attributes)
+	decoder := span.NewDecoder(s.Attributes)
 	decoder.AlwaysReadMessages = slices.ContainsFunc(s.Chats.Bots, func(bot string) bool { return bot != "" })
 	return map[string]http.HandlerFunc{
 		"traces": s.ingestHandler("otlp", s.MaxOTLPBytes, s.ingestOTLP(decoder.Spans)),
@@ -42,14 +44,14 @@ func (s *server) otlpHandlers() map[string]http.HandlerFunc {
 // ingestOTLP returns a function that translates an OTLP request and publishes the events. Spans
 // that describe no LLM call, tool call, agent run or evaluation are ignored. A span that produces
 // an invalid event is rejected without failing the request.
-func (s *server) ingestOTLP(read traces.Reader) func(*request) error {
+func (s *server) ingestOTLP(read span.Reader) func(*request) error {
 	return func(r *request) error {
 		in, isJSON, err := r.otlpReader()
 		if err != nil {
 			return err
 		}
 		t := newTranslation(s, r)
-		var spans []*traces.Span
+		var spans []*span.Span
 		var size int64
 		defer func() { s.bufferedSpanBytes.Add(-size) }()
 		var flushErr error
@@ -59,9 +61,9 @@ func (s *server) ingestOTLP(read traces.Reader) func(*request) error {
 			spans, size = nil, 0
 			return flushErr
 		}
-		err = read(in, isJSON, func(span *traces.Span) error {
-			spans = append(spans, span)
-			needed := span.Size() + translationBytes
+		err = read(in, isJSON, func(decoded *span.Span) error {
+			spans = append(spans, decoded)
+			needed := decoded.Size() + translationBytes
 			size += needed
 			if total := s.bufferedSpanBytes.Add(needed); total > maxBufferedSpanBytes && size > minChunkBytes {
 				return flush()
@@ -93,7 +95,7 @@ type translation struct {
 func newTranslation(s *server, r *request) *translation {
 	t := &translation{server: s, request: r}
 	t.Translator = traces.Translator{
-		Config: s.Events, Path: traces.Path{Bot: r.PathValue("bot"), Channel: r.PathValue("channel")},
+		Config: s.Events, Path: span.Path{Bot: r.PathValue("bot"), Channel: r.PathValue("channel")},
 		Emit: func(step *traces.Step, e *event.Event, payload []byte) {
 			priced := s.pricer.addCost(e, nil, payload, step.PricingDetails())
 			t.outcome.Add(step, e, len(priced) != len(payload))
@@ -107,12 +109,12 @@ func newTranslation(s *server, r *request) *translation {
 // translate converts spans into events and publishes them. If a service has opted in to chat
 // metrics, its spans are written to the span stream instead, to be assembled into turns later. Once
 // translate succeeds, later requests can safely drop duplicates of the published spans.
-func (t *translation) translate(spans []*traces.Span) (err error) {
-	delivery := traces.NewDelivery()
+func (t *translation) translate(spans []*span.Span) (err error) {
+	delivery := dedup.NewDelivery()
 	err = errors.New("span processing was interrupted") // marks the delivery as failed if this function panics
 	defer func() { err = delivery.Finish(t.Context(), err) }()
-	var chats []*traces.Span
-	spans = slices.DeleteFunc(spans, func(s *traces.Span) bool {
+	var chats []*span.Span
+	spans = slices.DeleteFunc(spans, func(s *span.Span) bool {
 		optedIn := t.spans.OptedIn(s, t.Path)
 		if optedIn {
 			chats = append(chats, s)
@@ -140,7 +142,7 @@ func (t *translation) translate(spans []*traces.Span) (err error) {
 }
 
 // storeSpans writes spans to the span stream, and rejects the spans that are too large for it.
-func (t *translation) storeSpans(spans []*traces.Span) error {
+func (t *translation) storeSpans(spans []*span.Span) error {
 	err := t.spans.Append(t.Context(), spans, t.Path)
 	var oversized spanlog.OversizedError
 	if !errors.As(err, &oversized) {

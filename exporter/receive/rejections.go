@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // These values of the "reason" label describe failures of a whole request. Package event defines
@@ -75,7 +75,7 @@ func (r redactedError) Unwrap() error { return r.error }
 // to log. If the sender is not at fault, known is false.
 func asRejection(err error) (rej rejection, logText string, known bool) {
 	var redacted redactedError
-	var undecodable traces.MalformedError
+	var undecodable span.MalformedError
 	switch isRejection := errors.As(err, &rej); {
 	case isRejection && errors.As(err, &redacted):
 		return rej, redacted.logText, true
@@ -143,7 +143,7 @@ func (s *server) unknownPath(w http.ResponseWriter, r *http.Request) {
 	text := "unknown path or method: POST CloudEvents to /, and OpenTelemetry traces to /v1/traces or /BOT/CHANNEL/v1/traces"
 	switch {
 	case strings.HasSuffix(r.URL.Path, "/v1/metrics"), r.URL.Path == grpcMetricsMethod:
-		text = traces.Misrouted("resourceMetrics").Error()
+		text = span.Misrouted("resourceMetrics").Error()
 	case isGRPC(r):
 		text = "unknown gRPC method: the receiver implements only health checks and Export of the OTLP trace and logs services; " +
 			"if the endpoint has a path, remove the path"

@@ -16,7 +16,7 @@ import (
 	"golang.org/x/sync/semaphore"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
@@ -188,7 +188,7 @@ func (r *request) readText() ([]byte, error) {
 // protobuf.
 func (r *request) otlpReader() (io.Reader, bool, error) {
 	if isCloudEvent(r.Request) {
-		return nil, false, traces.Misrouted("specversion")
+		return nil, false, span.Misrouted("specversion")
 	}
 	in := bufio.NewReader(r.body)
 	first, _ := in.Peek(1) // OTLP protobuf never starts with '{' or '['

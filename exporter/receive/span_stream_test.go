@@ -13,7 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	streams "github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -36,7 +37,7 @@ func TestDeletedSpanStreamIsRecreated(t *testing.T) {
 func storedSpans(r *receiver) (n int) {
 	r.T.Helper()
 	for _, m := range r.Messages("BOT_EVENTS_SPANS") {
-		spans, err := traces.Unpack(m.Data)
+		spans, err := span.Unpack(m.Data)
 		require.NoError(r.T, err)
 		n += len(spans)
 	}
@@ -94,7 +95,7 @@ func TestEverySpanIsStoredOrRejectedAsTooLarge(t *testing.T) {
 // installation's spans.
 func TestInstallationsDoNotMix(t *testing.T) {
 	testutil.Slow(t)
-	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: ChatConfig{HandoverTools: traces.HandoverTools}}) // BOT_EVENTS also captures bot.events.http_spans
+	production := newReceiver(t, Config{Subject: "bot.events.http", Chats: ChatConfig{HandoverTools: turns.HandoverTools}}) // BOT_EVENTS also captures bot.events.http_spans
 	production.run()
 	_, err := streams.EnsureStream(t.Context(), production.Conn, streams.StreamSettings{Name: "STAGING", Subjects: []string{"staging.events.>"}})
 	require.NoError(t, err)

@@ -7,7 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/spanlog"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // ChatConfig configures how the receiver derives chat events from traces.
@@ -47,7 +48,7 @@ func (s *server) spanHost() spanlog.Host {
 		Publisher: s.publisher,
 		Log:       s.Log,
 		Events:    s.Events,
-		AddCost: func(e *event.Event, payload []byte, bill traces.PricingDetails) []byte {
+		AddCost: func(e *event.Event, payload []byte, bill span.PricingDetails) []byte {
 			return s.pricer.addCost(e, nil, payload, bill)
 		},
 		Published:  func(count int) { s.received.WithLabelValues("otlp").Add(float64(count)) },
@@ -55,12 +56,12 @@ func (s *server) spanHost() spanlog.Host {
 		Unreadable: func() { s.rejected.WithLabelValues(event.Malformed.String()).Inc() },
 		Evicted:    s.countEvictions,
 		Translated: s.observe,
-		Waiting:    func(w map[string]traces.Wait) { s.diagnostics.Waiting(w) },
+		Waiting:    func(w map[string]turns.Wait) { s.diagnostics.Waiting(w) },
 	}
 }
 
-func (s *server) countEvictions(e traces.Evictions) {
-	if e != (traces.Evictions{}) {
+func (s *server) countEvictions(e turns.Evictions) {
+	if e != (turns.Evictions{}) {
 		s.evicted.WithLabelValues("without_turns").Add(float64(e.WithoutTurns))
 		s.evicted.WithLabelValues("open").Add(float64(e.Open))
 		s.evicted.WithLabelValues("finished").Add(float64(e.Finished))

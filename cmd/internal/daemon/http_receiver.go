@@ -21,7 +21,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
@@ -31,10 +32,10 @@ type receiver struct {
 	web           *toolkit.FlagConfig
 	tokens        *string
 	prices        *string
-	maxOTLPBytes  func() int64          // maximum size of an OTLP request
-	chatBots      *[]string             // bots whose chat events are derived from traces
-	handoverTools *[]string             // tools whose calls count as handover requests
-	attributes    traces.AttributeNames // the user's own attribute names, as given in the flags
+	maxOTLPBytes  func() int64        // maximum size of an OTLP request
+	chatBots      *[]string           // bots whose chat events are derived from traces
+	handoverTools *[]string           // tools whose calls count as handover requests
+	attributes    span.AttributeNames // the user's own attribute names, as given in the flags
 
 	listeners []net.Listener // open sockets; nil until the listen method has run
 
@@ -91,7 +92,7 @@ func (r *receiver) addFlags(c cli.FlagSet) {
 	r.handoverTools = c.Flag("receive.chats.human-tool",
 		"Name of a tool that AI agents call to hand a chat over to a human agent. When chats are counted from traces, a call to this "+
 			"tool counts as a handover request. Can be repeated. Setting "+
-			"this flag replaces the default names.").Default(traces.HandoverTools...).Strings()
+			"this flag replaces the default names.").Default(turns.HandoverTools...).Strings()
 	const attributeHelp = " It takes precedence over the built-in attribute names. To read a member of an attribute that contains " +
 		"JSON, append a dot and the member's name. Can be repeated, in order of precedence."
 	c.Flag("receive.chats.conversation-attribute", "Span attribute that contains the conversation ID."+attributeHelp).
@@ -230,7 +231,7 @@ const abortTimeout = 3 * time.Second
 func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) error {
 	c.Tokens, c.Prices, c.MaxOTLPBytes = *r.tokens, *r.prices, r.maxOTLPBytes()
 	c.Chats.Bots, c.Chats.HandoverTools = cli.SplitList(*r.chatBots), cli.SplitList(*r.handoverTools)
-	c.Attributes = traces.AttributeNames{
+	c.Attributes = span.AttributeNames{
 		Conversation: cli.SplitNames(r.attributes.Conversation), User: cli.SplitNames(r.attributes.User),
 		Version: cli.SplitNames(r.attributes.Version), Segment: cli.SplitNames(r.attributes.Segment),
 	}

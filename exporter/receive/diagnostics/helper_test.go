@@ -15,6 +15,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
@@ -27,7 +30,7 @@ type simulation struct {
 	t   testing.TB
 	now time.Time
 
-	assembler *traces.TurnAssembler
+	assembler *turns.Assembler
 	memory    traces.Memory
 	ids       int
 
@@ -39,8 +42,8 @@ type simulation struct {
 }
 
 func newSimulation(t testing.TB) *simulation {
-	s := &simulation{t: t, now: time.Unix(1_800_000_000, 0), assembler: traces.NewTurnAssembler(), board: &tracesummary.Board{}}
-	s.Tracker = New(traces.HandoverTools, func() time.Time { return s.now })
+	s := &simulation{t: t, now: time.Unix(1_800_000_000, 0), assembler: turns.NewAssembler(), board: &tracesummary.Board{}}
+	s.Tracker = New(turns.HandoverTools, func() time.Time { return s.now })
 	return s
 }
 
@@ -53,17 +56,17 @@ func (s *simulation) translator(o *traces.Outcome) *traces.Translator {
 
 // post processes an OTLP request in JSON. If chats is true, its service is opted in by the receiver's settings.
 func (s *simulation) post(request []byte, chats bool) {
-	var spans []*traces.Span
-	require.NoError(s.t, traces.Spans(bytes.NewReader(request), true, func(span *traces.Span) error {
-		spans, chats = append(spans, span), chats || span.OptedIn()
+	var spans []*span.Span
+	require.NoError(s.t, span.Read(bytes.NewReader(request), true, func(decoded *span.Span) error {
+		spans, chats = append(spans, decoded), chats || decoded.OptedIn()
 		return nil
 	}))
-	if s.Received(spans, traces.Path{}, chats); chats {
-		s.assembler.Add(spans, traces.Path{}, s.now.UnixNano())
+	if s.Received(spans, span.Path{}, chats); chats {
+		s.assembler.Add(spans, span.Path{}, s.now.UnixNano())
 		return
 	}
 	var o traces.Outcome
-	delivery := traces.NewDelivery()
+	delivery := dedup.NewDelivery()
 	o.Steps = s.translator(&o).Translate(spans, &s.memory, delivery)
 	require.NoError(s.t, delivery.Finish(s.t.Context(), nil))
 	s.Translated(&o)
@@ -113,10 +116,10 @@ func (s *simulation) report() string {
 	return strings.Join(reports[0].Lines(), "\n")
 }
 
-// span describes a span and its children. Its attributes have the form "name=value name=value".
-type span struct {
+// testSpan describes a span and its children. Its attributes have the form "name=value name=value".
+type testSpan struct {
 	attributes string
-	children   []span
+	children   []testSpan
 	kind       int
 	failed     bool
 	withheld   bool // the span is not sent, but its children are
@@ -132,28 +135,28 @@ const (
 )
 
 var (
-	call         = span{attributes: chatCall + " gen_ai.usage.input_tokens=100 gen_ai.usage.output_tokens=20"}
-	callNoTokens = span{attributes: chatCall}
+	call         = testSpan{attributes: chatCall + " gen_ai.usage.input_tokens=100 gen_ai.usage.output_tokens=20"}
+	callNoTokens = testSpan{attributes: chatCall}
 )
 
-func parent(attributes string, children ...span) span {
-	return span{attributes: attributes, children: children}
+func parent(attributes string, children ...testSpan) testSpan {
+	return testSpan{attributes: attributes, children: children}
 }
 
-func tool(name string) span {
-	return span{attributes: "gen_ai.operation.name=execute_tool gen_ai.tool.name=" + name}
+func tool(name string) testSpan {
+	return testSpan{attributes: "gen_ai.operation.name=execute_tool gen_ai.tool.name=" + name}
 }
 
-func agent(children ...span) span {
+func agent(children ...testSpan) testSpan {
 	return parent("gen_ai.operation.name=invoke_agent gen_ai.agent.name=clerk", children...)
 }
 
 // turn returns the span around a turn of the given conversation and user. The user may be empty.
-func turn(conversation, user string, children ...span) span {
+func turn(conversation, user string, children ...testSpan) testSpan {
 	return parent("gen_ai.conversation.id="+conversation+" user.id="+user, children...)
 }
 
-func withheld(s span) span {
+func withheld(s testSpan) testSpan {
 	s.withheld = true
 	return s
 }
@@ -174,17 +177,17 @@ func (s *simulation) newID(size int) string {
 }
 
 // send sends a trace for each of the root spans, three seconds apart.
-func (s *simulation) send(resource string, roots ...span) {
+func (s *simulation) send(resource string, roots ...testSpan) {
 	for _, root := range roots {
 		s.wait(3 * time.Second)
 		s.sendInTrace(resource, s.newID(16), "", s.newID(8), root)
 	}
 }
 
-func (s *simulation) sendInTrace(resource, trace, parentID, id string, root span) {
+func (s *simulation) sendInTrace(resource, trace, parentID, id string, root testSpan) {
 	var spans []any
-	var add func(sp span, parentID, id string, start time.Time, length time.Duration)
-	add = func(sp span, parentID, id string, start time.Time, length time.Duration) {
+	var add func(sp testSpan, parentID, id string, start time.Time, length time.Duration)
+	add = func(sp testSpan, parentID, id string, start time.Time, length time.Duration) {
 		for i, child := range sp.children {
 			share := length / time.Duration(len(sp.children))
 			add(child, id, s.newID(8), start.Add(time.Duration(i)*share), share)
@@ -208,11 +211,11 @@ func (s *simulation) sendInTrace(resource, trace, parentID, id string, root span
 }
 
 // sendTurns passes turns directly to the Tracker, to test properties that only particular frameworks produce.
-func (s *simulation) sendTurns(turns ...traces.Turn) {
-	for _, t := range turns {
-		s.send(shopChats, span{attributes: "gen_ai.operation.name=embeddings gen_ai.request.model=e"})
-		s.wait(traces.GracePeriod)
+func (s *simulation) sendTurns(summaries ...turns.Summary) {
+	for _, t := range summaries {
+		s.send(shopChats, testSpan{attributes: "gen_ai.operation.name=embeddings gen_ai.request.model=e"})
+		s.wait(turns.GracePeriod)
 		t.Service, t.Conversation, t.User = "shop", s.newID(8), "u"
-		s.Translated(&traces.Outcome{Turns: []traces.Turn{t}})
+		s.Translated(&traces.Outcome{Turns: []turns.Summary{t}})
 	}
 }

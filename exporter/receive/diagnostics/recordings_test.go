@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 const (
@@ -110,7 +111,7 @@ func TestSavedRecordingsGetOnlyTrueWarnings(t *testing.T) {
 		for _, r := range requests {
 			saved = append(saved, r.Body...)
 		}
-		explainer := traces.Explainer{HandoverTools: traces.HandoverTools}
+		explainer := traces.Explainer{HandoverTools: turns.HandoverTools}
 		if chats {
 			explainer.ChatBots = []string{"shop", "unknown_service:node"}
 		}

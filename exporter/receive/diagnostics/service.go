@@ -7,6 +7,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
@@ -81,26 +83,26 @@ func addName(list *[]string, name string) {
 	if name == "" || slices.Contains(*list, name) {
 		return
 	}
-	if name = traces.TruncateName(name); name != "" {
+	if name = span.TruncateName(name); name != "" {
 		*list = tracesummary.WithName(*list, strings.Clone(name))
 	}
 }
 
 // inspect records which attributes a span has, and whether it opts in to chat metrics.
-func (s *service) inspect(span *traces.Span, chats bool, now time.Time) {
+func (s *service) inspect(decoded *span.Span, chats bool, now time.Time) {
 	switch {
 	case chats:
 		s.ChatMode = tracesummary.ChatsEnabled
-	case span.OptedOut():
+	case decoded.OptedOut():
 		s.ChatMode = tracesummary.ChatsDisabled
 	default:
 		s.ChatMode = tracesummary.ChatsUnset
 	}
-	_, version := span.Version()
+	_, version := decoded.Version()
 	addName(&s.Names.Version, version)
-	_, segment := span.Segment()
+	_, segment := decoded.Segment()
 	addName(&s.Names.Segment, segment)
-	for _, id := range span.UnreadIDs() {
+	for _, id := range decoded.UnreadIDs() {
 		if id.User {
 			addName(&s.Names.UnreadUser, id.Attribute)
 		} else {
@@ -113,11 +115,11 @@ func (s *service) inspect(span *traces.Span, chats bool, now time.Time) {
 	if chats { // the turns say which attributes were used
 		return
 	}
-	_, user := span.UserID()
+	_, user := decoded.UserID()
 	addName(&s.Names.User, user)
-	if id, attribute := span.Conversation(); id != "" {
+	if id, attribute := decoded.Conversation(); id != "" {
 		addName(&s.Names.Conversation, attribute)
-		if s.ChatMode == tracesummary.ChatsUnset && !span.HasIncidentalID() {
+		if s.ChatMode == tracesummary.ChatsUnset && !decoded.HasIncidentalID() {
 			s.record(tracesummary.ChatsNotEnabled, true, now)
 		}
 	}
@@ -179,7 +181,7 @@ func (s *service) observeUnknownScales(step *traces.Step, arrival time.Time) {
 
 // observeInactivity records an ignored span of a service whose spans have not produced any event yet.
 func (s *service) observeInactivity(step *traces.Step, arrival time.Time) {
-	addName(&s.Names.Instrumentations, step.Instrumentation())
+	addName(&s.Names.Instrumentations, step.Scope())
 	delay := slowSettleTime    // the span may be a part of a slow first turn
 	if step.MayBeWholeTurn() { // the LLM calls of this trace would have ended by now
 		delay = settleTime
@@ -249,7 +251,7 @@ func (s *service) expectTurn(step *traces.Step, arrival time.Time) {
 }
 
 // observeTurn records a turn, given the hashes of its conversation ID and user ID.
-func (s *service) observeTurn(t *traces.Turn, conversation, user uint64, arrival time.Time) {
+func (s *service) observeTurn(t *turns.Summary, conversation, user uint64, arrival time.Time) {
 	s.chats.add(conversation)
 	s.users.add(user)
 	addName(&s.Names.Conversation, t.ConversationAttribute)
@@ -277,7 +279,7 @@ func (s *service) observeTurn(t *traces.Turn, conversation, user uint64, arrival
 }
 
 // observeWait records the spans that wait for their parent. The spans of a slow turn also wait, so waiting alone is no failure.
-func (s *service) observeWait(w traces.Wait, now time.Time) {
+func (s *service) observeWait(w turns.Wait, now time.Time) {
 	suspicious := w.Repeated || w.Traces >= 3 && w.Longest >= time.Minute || w.Longest >= 5*time.Minute
 	// Once a service has sent a complete turn, only a turn that has timed out since then shows that it has stopped doing so.
 	worksNow := !s.promptTurnAt.IsZero() && (!s.lateTurnAt.After(s.promptTurnAt) || now.Sub(s.promptTurnAt) < w.Longest)

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
@@ -40,7 +42,7 @@ type Tracker struct {
 // New returns a Tracker that reads the time from the function "now".
 func New(handoverTools []string, now func() time.Time) *Tracker {
 	return &Tracker{
-		id: rand.Text(), now: now, seed: maphash.MakeSeed(), isHandoverTool: traces.HandoverToolMatcher(handoverTools),
+		id: rand.Text(), now: now, seed: maphash.MakeSeed(), isHandoverTool: turns.HandoverToolMatcher(handoverTools),
 		services: map[string]*service{},
 	}
 }
@@ -60,7 +62,7 @@ func ExplainFile(e traces.Explainer, saved []byte, report func(traces.Explanatio
 // fileObserver inspects the spans of every request, because no flush resets the limit while a file is read.
 type fileObserver struct{ *Tracker }
 
-func (o fileObserver) Received(spans []*traces.Span, path traces.Path, chats bool) {
+func (o fileObserver) Received(spans []*span.Span, path span.Path, chats bool) {
 	o.receive(spans, path, chats, false)
 }
 
@@ -94,26 +96,26 @@ func (c *serviceCache) get(name string) *service {
 
 // Received records the spans of a request, which must come directly from a decoder. The argument "chats" says whether they go to the
 // turn assembler.
-func (t *Tracker) Received(spans []*traces.Span, path traces.Path, chats bool) {
+func (t *Tracker) Received(spans []*span.Span, path span.Path, chats bool) {
 	t.receive(spans, path, chats, true)
 }
 
-func (t *Tracker) receive(spans []*traces.Span, path traces.Path, chats, limited bool) {
+func (t *Tracker) receive(spans []*span.Span, path span.Path, chats, limited bool) {
 	if len(spans) == 0 {
 		return
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	services := serviceCache{Tracker: t, at: t.now()}
-	for _, span := range spans {
-		s := services.get(span.Bot(path))
+	for _, decoded := range spans {
+		s := services.get(decoded.ResolveBot(path))
 		if s == nil {
 			continue
 		}
 		s.Counts.Spans++
 		s.changed = true
 		if s.inspected++; s.inspected <= maxInspected || !limited {
-			s.inspect(span, chats, services.at)
+			s.inspect(decoded, chats, services.at)
 		}
 	}
 }
@@ -128,12 +130,12 @@ func (t *Tracker) Translated(o *traces.Outcome) {
 	services := serviceCache{Tracker: t, at: t.now()}
 	arrival := services.at
 	if len(o.Steps) == 0 || o.Steps[0].InChats() { // the spans have already waited for late spans
-		arrival = arrival.Add(-traces.GracePeriod)
+		arrival = arrival.Add(-turns.GracePeriod)
 	}
 	t.observeSteps(o.Steps, &services, arrival)
 	for i := range o.Events {
 		e := &o.Events[i]
-		if s := services.get(e.Step.Service()); s != nil {
+		if s := services.get(e.Step.Bot()); s != nil {
 			s.observeEvent(e, t.isHandoverTool, arrival)
 		}
 	}
@@ -148,7 +150,7 @@ func (t *Tracker) Translated(o *traces.Outcome) {
 func (t *Tracker) observeSteps(steps []*traces.Step, services *serviceCache, arrival time.Time) {
 	var routine map[uint64]bool // traces of health checks and the like, in services that have shown no activity yet
 	for _, step := range steps {
-		s := services.get(step.Service())
+		s := services.get(step.Bot())
 		if s == nil {
 			continue
 		}
@@ -164,7 +166,7 @@ func (t *Tracker) observeSteps(steps []*traces.Step, services *serviceCache, arr
 		}
 	}
 	for _, step := range steps {
-		s := services.get(step.Service())
+		s := services.get(step.Bot())
 		if s == nil {
 			continue
 		}
@@ -195,7 +197,7 @@ func (t *Tracker) slotOf(trace uint64) *uint64 {
 func (t *Tracker) hasCalls(trace uint64) bool { return trace != 0 && *t.slotOf(trace) == trace }
 
 // Waiting records which spans currently wait for their parent. It replaces the result of the previous call.
-func (t *Tracker) Waiting(waits map[string]traces.Wait) {
+func (t *Tracker) Waiting(waits map[string]turns.Wait) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	now := t.now()

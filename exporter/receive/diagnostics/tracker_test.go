@@ -11,16 +11,19 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 type trial = func(*simulation)
 
-func sends(resource string, roots ...span) trial {
+func sends(resource string, roots ...testSpan) trial {
 	return func(s *simulation) { s.send(resource, roots...) }
 }
 
-func hasTurns(turns ...traces.Turn) trial { return func(s *simulation) { s.sendTurns(turns...) } }
+func hasTurns(summaries ...turns.Summary) trial {
+	return func(s *simulation) { s.sendTurns(summaries...) }
+}
 
 func times[T any](n int, values ...T) []T { return slices.Repeat(values, n) }
 
@@ -28,25 +31,25 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 	const toneRange = " gen_ai.evaluation.score.max=5"
 	const tone = "gen_ai.evaluation.name=tone gen_ai.evaluation.score.label=ok gen_ai.evaluation.score.value="
 	good := sends(shopChats, turn("other", "u", call))
-	goodTurn := traces.Turn{Asked: true, Answered: true, Calls: 1}
+	goodTurn := turns.Summary{Asked: true, Answered: true, Calls: 1}
 	for name, c := range map[string]struct {
 		mistake trial
 		want    string // a pattern for the warning, including its remedy
 		fix     trial
 	}{
 		"no name": {sends("", call), "has no name.*OTEL_SERVICE_NAME.*/BOT/CHANNEL", sends(shop, call)},
-		"unknown spans": {sends(shop, parent("", span{})), `no spans for LLM calls.*\(instrumentations: library\).*check FILE`,
+		"unknown spans": {sends(shop, parent("", testSpan{})), `no spans for LLM calls.*\(instrumentations: library\).*check FILE`,
 			sends(shop, call)},
 		"agent without calls": {sends(shop, agent()), "agent runs but no LLM calls", sends(shop, agent(call))},
 		"no tokens":           {sends(shop, callNoTokens), `without token counts.*\(models: m\).*include_usage`, sends(shop, call)},
-		"unknown scale": {sends(shop, parent("", span{attributes: tone + "4"}, span{attributes: tone + "4" + toneRange})),
-			`unknown scale.*\(names: tone\).*gen_ai.evaluation.score.max`, sends(shop, span{attributes: tone + "4" + toneRange})},
+		"unknown scale": {sends(shop, parent("", testSpan{attributes: tone + "4"}, testSpan{attributes: tone + "4" + toneRange})),
+			`unknown scale.*\(names: tone\).*gen_ai.evaluation.score.max`, sends(shop, testSpan{attributes: tone + "4" + toneRange})},
 		"no tokens in streamed calls": {sends(shop, times(3, parent("", callNoTokens, call, call))...), "without token counts",
 			sends(shop, parent("", call, call, call))},
 		"chats not enabled": {sends(shop, turn("c", "u", call)),
 			`not enabled chat metrics.*conversation.id.*/BOT/CHANNEL.*--receive.chats\. `, good},
 		"conversation only on the request": {
-			sends(shop, span{attributes: "http.request.method=POST session.id=c", kind: serverKind, children: []span{call}}),
+			sends(shop, testSpan{attributes: "http.request.method=POST session.id=c", kind: serverKind, children: []testSpan{call}}),
 			`not enabled chat metrics.*attributes: session.id`, good},
 		"chats not wanted": {sends(shop, turn("c", "u", call)), "bot.chats=false", sends(shop+" bot.chats=false", turn("c", "u", call))},
 		"no conversation":  {sends(shopChats, parent("", call, tool("transfer_to_human"))), "sends no conversation ID", good},
@@ -62,13 +65,13 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 			`\(tools: escalateCase\).*--receive.chats.human-tool`, sends(shopChats, turn("c", "u", call, tool("transfer_to_human")))},
 		"stray handover": {sends(shopChats, turn("c", "u", call), tool("transfer_to_human")), "handover tool outside any turn",
 			sends(shopChats, turn("c", "u", call, tool("transfer_to_human")))},
-		"marked WebSocket": {sends(shopChats, span{attributes: "http.response.status_code=101 gen_ai.conversation.id=c user.id=u",
-			kind: serverKind, children: []span{call, call}}), "whole WebSocket", good},
+		"marked WebSocket": {sends(shopChats, testSpan{attributes: "http.response.status_code=101 gen_ai.conversation.id=c user.id=u",
+			kind: serverKind, children: []testSpan{call, call}}), "whole WebSocket", good},
 		"missing parent": {sends(shopChats, times(2, withheld(parent("", turn("c", "u", call))))...), "10 to 30 minutes late", good},
-		"connection": {hasTurns(traces.Turn{Asked: true, Calls: 3, Connection: true, SeveralMessages: true}), "whole WebSocket",
+		"connection": {hasTurns(turns.Summary{Asked: true, Calls: 3, Connection: true, SeveralMessages: true}), "whole WebSocket",
 			hasTurns(goodTurn)},
-		"several messages": {hasTurns(traces.Turn{Asked: true, Calls: 3, SeveralMessages: true}), "several user messages", hasTurns(goodTurn)},
-		"only answers":     {hasTurns(times(3, traces.Turn{Answered: true, Calls: 1})...), "answers but no user messages", hasTurns(goodTurn)},
+		"several messages": {hasTurns(turns.Summary{Asked: true, Calls: 3, SeveralMessages: true}), "several user messages", hasTurns(goodTurn)},
+		"only answers":     {hasTurns(times(3, turns.Summary{Answered: true, Calls: 1})...), "answers but no user messages", hasTurns(goodTurn)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSimulation(t)
@@ -86,8 +89,8 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 }
 
 func TestCorrectSetupsNeverGetAWarning(t *testing.T) {
-	healthCheck := span{attributes: "http.request.method=GET", kind: serverKind, children: []span{{}}}
-	slowTurn := func(resource string, first span, d time.Duration) trial {
+	healthCheck := testSpan{attributes: "http.request.method=GET", kind: serverKind, children: []testSpan{{}}}
+	slowTurn := func(resource string, first testSpan, d time.Duration) trial {
 		return func(s *simulation) {
 			trace, root := s.newID(16), s.newID(8)
 			s.sendInTrace(resource, trace, root, s.newID(8), first)
@@ -97,25 +100,25 @@ func TestCorrectSetupsNeverGetAWarning(t *testing.T) {
 	}
 	for name, run := range map[string]trial{
 		"only LLM calls":        sends(shop, call, agent(call, tool("escalate"))),
-		"idle":                  sends(shopChats, append(times(30, healthCheck), span{kind: clientKind})...),
-		"slow first call":       slowTurn(shop+" bot.chats=false", span{}, 50*time.Second),
+		"idle":                  sends(shopChats, append(times(30, healthCheck), testSpan{kind: clientKind})...),
+		"slow first call":       slowTurn(shop+" bot.chats=false", testSpan{}, 50*time.Second),
 		"slow first turn":       slowTurn(shopChats, tool("search"), 4*time.Minute),
 		"one long conversation": sends(shopChats, times(60, turn("c", "u", call))...),
 		"login during a chat":   sends(shopChats, turn("c", "", call), turn("c", "u", call), turn("c", "u", call)),
 		"group chat among others": sends(shopChats,
-			append([]span{turn("c", "u", call)}, times(5, turn("g", "a", call), turn("g", "b", call))...)...),
-		"embeddings":                sends(shopChats, span{attributes: "gen_ai.operation.name=embeddings gen_ai.request.model=e"}),
-		"failed calls":              sends(shop, times(3, span{attributes: chatCall, failed: true})...),
-		"interrupted calls":         sends(shop, span{attributes: chatCall + " error.type=GraphInterrupt"}),
+			append([]testSpan{turn("c", "u", call)}, times(5, turn("g", "a", call), turn("g", "b", call))...)...),
+		"embeddings":                sends(shopChats, testSpan{attributes: "gen_ai.operation.name=embeddings gen_ai.request.model=e"}),
+		"failed calls":              sends(shop, times(3, testSpan{attributes: chatCall, failed: true})...),
+		"interrupted calls":         sends(shop, testSpan{attributes: chatCall + " error.type=GraphInterrupt"}),
 		"rare call without tokens":  sends(shop, times(3, call, call, call, call, call, call, callNoTokens)...),
-		"agent that fails at once":  sends(shop, span{attributes: agent().attributes, failed: true}),
+		"agent that fails at once":  sends(shop, testSpan{attributes: agent().attributes, failed: true}),
 		"canned first reply":        sends(shopChats, turn("c", "u", tool("greet")), turn("c", "u", call)),
-		"background job":            sends(shopChats, append([]span{turn("c", "u", call)}, times(70, call)...)...),
+		"background job":            sends(shopChats, append([]testSpan{turn("c", "u", call)}, times(70, call)...)...),
 		"unread ID next to read ID": sends(shopChats, parent("session.id=c user.id=u app.thread_id=1 app.customer_id=2", call)),
-		"browser session":           sends(shop, call, span{attributes: "http.request.method=POST session.id=s", kind: serverKind}),
+		"browser session":           sends(shop, call, testSpan{attributes: "http.request.method=POST session.id=s", kind: serverKind}),
 		"second escalation tool": sends(shopChats,
 			turn("c", "u", call, tool("transfer_to_human")), turn("c", "u", call, tool("escalate_bug"))),
-		"greeting": hasTurns(traces.Turn{Answered: true, Calls: 1}, traces.Turn{Asked: true, Answered: true, Calls: 1}),
+		"greeting": hasTurns(turns.Summary{Answered: true, Calls: 1}, turns.Summary{Asked: true, Answered: true, Calls: 1}),
 		"chats as events": func(s *simulation) {
 			s.ChatEvent("shop")
 			s.board.AddChatEvent("shop")
@@ -123,7 +126,7 @@ func TestCorrectSetupsNeverGetAWarning(t *testing.T) {
 		},
 		"calls in a gateway": func(s *simulation) {
 			trace, root := s.newID(16), s.newID(8)
-			s.sendInTrace("service.name=frontend", trace, "", root, span{})
+			s.sendInTrace("service.name=frontend", trace, "", root, testSpan{})
 			s.sendInTrace(shop, trace, root, s.newID(8), agent())
 			s.wait(5 * time.Second)
 			s.sendInTrace("service.name=gateway", trace, root, s.newID(8), call)
@@ -257,7 +260,7 @@ func TestServicesAndSummariesAreLimited(t *testing.T) {
 func TestManyChatsAreCountedAsALowerBound(t *testing.T) {
 	s := newSimulation(t)
 	for i := range maxDistinct + 10 {
-		s.Translated(&traces.Outcome{Turns: []traces.Turn{{Service: "shop", Conversation: fmt.Sprint(i), User: fmt.Sprint(i % 2)}}})
+		s.Translated(&traces.Outcome{Turns: []turns.Summary{{Service: "shop", Conversation: fmt.Sprint(i), User: fmt.Sprint(i % 2)}}})
 	}
 	require.Contains(t, s.Reports()[0].Found(), "at least 1000 chats and 2 users")
 }
@@ -277,7 +280,7 @@ func TestToolNamesThatSuggestAHandover(t *testing.T) {
 
 func TestReportExplainsUnrecognizedToolSpansUntilAToolCallIsCounted(t *testing.T) {
 	s := newSimulation(t)
-	s.send(shopChats, turn("c", "", call, span{attributes: "tool.name=search"}))
+	s.send(shopChats, turn("c", "", call, testSpan{attributes: "tool.name=search"}))
 	s.wait(warningDeadline)
 	require.Contains(t, s.report(), "Found: 1 chat, no user IDs, 1 user message")
 	require.Contains(t, s.report(), "tool calls, because the spans that name a tool in tool.name are not marked as tool calls")

@@ -8,6 +8,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // BenchmarkStages measures each stage of a request with 100 spans. The stage "translate" includes
@@ -17,20 +19,22 @@ func BenchmarkStages(b *testing.B) {
 	for n := range requests {
 		requests[n] = receivetest.SpanLoad{Turns: 10}.Request(n)
 	}
-	spans, err := readSpans(requests[0], false)
+	spans, err := span.ReadAll(requests[0], false)
 	require.NoError(b, err)
-	packed := Pack(spans)
+	packed := span.Pack(spans)
 	translator, memory := Translator{Emit: func(*Step, *event.Event, []byte) {}}, &Memory{}
 	for _, stage := range []struct {
 		name string
 		run  func(request []byte)
 	}{
-		{"decode", func(request []byte) { _ = Spans(bytes.NewReader(request), false, func(*Span) error { return nil }) }},
-		{"pack", func([]byte) { Pack(spans) }},
-		{"unpack", func([]byte) { _, _ = Unpack(packed) }},
+		{"decode", func(request []byte) {
+			_ = span.Read(bytes.NewReader(request), false, func(*span.Span) error { return nil })
+		}},
+		{"pack", func([]byte) { span.Pack(spans) }},
+		{"unpack", func([]byte) { _, _ = span.Unpack(packed) }},
 		{"translate", func(request []byte) {
-			spans, _ := readSpans(request, false)
-			translator.Translate(spans, memory, alreadyStored)
+			spans, _ := span.ReadAll(request, false)
+			translator.Translate(spans, memory, dedup.AlreadyStored)
 		}},
 	} {
 		b.Run(stage.name, func(b *testing.B) {

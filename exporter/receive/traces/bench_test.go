@@ -14,6 +14,8 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // fromJSON decodes OTLP JSON. It corrects the IDs, which are hexadecimal but which protojson
@@ -57,12 +59,12 @@ func BenchmarkTranslate(b *testing.B) {
 			for b.Loop() {
 				memory := &Memory{}
 				for _, request := range requests[inJSON] {
-					var spans []*Span
-					require.NoError(b, Spans(bytes.NewReader(request), inJSON, func(s *Span) error {
+					var spans []*span.Span
+					require.NoError(b, span.Read(bytes.NewReader(request), inJSON, func(s *span.Span) error {
 						spans = append(spans, s)
 						return nil
 					}))
-					translator.Translate(spans, memory, NewDelivery())
+					translator.Translate(spans, memory, dedup.NewDelivery())
 				}
 			}
 			require.NotZero(b, events)

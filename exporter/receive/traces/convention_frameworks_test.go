@@ -5,6 +5,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 func TestConversationAttributesPrecedeSessionAttributes(t *testing.T) {
@@ -26,8 +30,8 @@ func TestTurnIsAttributedToTheEndUser(t *testing.T) {
 		"chat=c user=ü":   {"mlflow.spanType": `"CHAIN"`, "session.id": `"c"`, "user.id": `"\u00fc"`},
 		"chat=d user=d":   {"mlflow.spanType": `"CHAIN"`, "session.id": `"d"`, "user.id": "null"},
 	} {
-		turn := testSpan{"s/1", 0, 9, merged(attrs, attrMap{"gen_ai.operation.name": "chat"})}
-		_, events := replayWithEvents(t, []recorded{{0, packedPath, Pack((&pipeline{}).spans(shop, turn))}}, 2*GracePeriod)
+		turn := testSpan{"s/1", 0, 9, spantest.Merged(attrs, attrMap{"gen_ai.operation.name": "chat"})}
+		_, events := replayWithEvents(t, []recorded{{0, packedPath, span.Pack((&pipeline{}).spans(shop, turn))}}, 2*turns.GracePeriod)
 		require.Contains(t, events[0], "message.user "+want+" ")
 	}
 }
@@ -46,14 +50,14 @@ func TestMLflowValuesLoseTheirQuotes(t *testing.T) {
 }
 
 func TestVoltAgentTokensAreCountedOnceInAnyOrder(t *testing.T) {
-	llm := attrMap{"span.type": "llm", "llm.model": "gpt-5", "llm.operation": "generateText"}
-	run := attrMap{"name": "clerk", "agent.state": "completed", "ai.model.name": "gpt-5"}
+	llm := attrMap{"scope": "@voltagent/core", "span.type": "llm", "llm.model": "gpt-5", "llm.operation": "generateText"}
+	run := attrMap{"scope": "@voltagent/core", "name": "clerk", "agent.state": "completed", "ai.model.name": "gpt-5"}
 	spans := []testSpan{
-		{"@voltagent/2<1", 1, 2, merged(llm, attrMap{"error": "RateLimit"})},
-		{"@voltagent/3<1", 2, 8, merged(llm, attrMap{"llm.usage.prompt_tokens": 100})},
-		{"@voltagent/4<1", 2, 3, merged(llm, attrMap{"llm.operation": "generateTitle", "llm.usage.prompt_tokens": 7})},
-		{"@voltagent/5<1", 4, 5, merged(run, attrMap{"name": "subagent:refunds", "usage.prompt_tokens": 30})},
-		{"@voltagent/1", 0, 9, merged(run, attrMap{"usage.prompt_tokens": 200})},
+		{"@voltagent/2<1", 1, 2, spantest.Merged(llm, attrMap{"error": "RateLimit"})},
+		{"@voltagent/3<1", 2, 8, spantest.Merged(llm, attrMap{"llm.usage.prompt_tokens": 100})},
+		{"@voltagent/4<1", 2, 3, spantest.Merged(llm, attrMap{"llm.operation": "generateTitle", "llm.usage.prompt_tokens": 7})},
+		{"@voltagent/5<1", 4, 5, spantest.Merged(run, attrMap{"name": "subagent:refunds", "usage.prompt_tokens": 30})},
+		{"@voltagent/1", 0, 9, spantest.Merged(run, attrMap{"usage.prompt_tokens": 200})},
 	}
 	backward := slices.Clone(spans)
 	slices.Reverse(backward)
@@ -61,11 +65,7 @@ func TestVoltAgentTokensAreCountedOnceInAnyOrder(t *testing.T) {
 		for _, size := range []int{1, 2, len(spans)} {
 			var r pipeline
 			for request := range slices.Chunk(order, size) {
-				decoded := r.spans(shop, request...)
-				for _, s := range decoded {
-					s.scope = "@voltagent/core"
-				}
-				r.translator().Translate(decoded, &r.memory, alreadyStored)
+				r.send(shop, request...)
 			}
 			require.ElementsMatch(t, []string{"<nil>", "7", "30", "200"}, r.dataOf(t, "llm.called", "input_tokens"))
 		}

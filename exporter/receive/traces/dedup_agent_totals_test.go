@@ -4,6 +4,10 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // agentRunSpans returns an LLM call and the run around it, which both report 1,000 tokens.
@@ -11,7 +15,7 @@ func agentRunSpans(agent string, trace int) (call, run testSpan) {
 	shared := attrMap{"trace": trace, "gen_ai.usage.input_tokens": 1000}
 	start := uint64(trace) * 100
 	call = llmSpan("sdk/2<1", start+1, start+8, shared, attrMap{"gen_ai.request.model": "m"})
-	run = testSpan{"sdk/1", start, start + 9, merged(shared, attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": agent})}
+	run = testSpan{"sdk/1", start, start + 9, spantest.Merged(shared, attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": agent})}
 	return call, run
 }
 
@@ -39,14 +43,14 @@ func TestTotalOfAnInstrumentedAgentIsDroppedIfItsCallsWentElsewhere(t *testing.T
 	require.True(t, r.countsTotal(t, attrMap{"service.name": "bank"}, run), "another bot's agent has the same name")
 
 	_, run = agentRunSpans("clerk", 5)
-	run.attrs["gen_ai.request.model"] = "local"
+	run.Attrs["gen_ai.request.model"] = "local"
 	require.True(t, r.countsTotal(t, shop, run), "the agent uses another model")
 }
 
 func TestCallThatNamesItsAgentShowsThatTheAgentIsInstrumented(t *testing.T) {
 	var r pipeline
 	call, _ := agentRunSpans("clerk", 1)
-	call.attrs["gen_ai.agent.name"] = "clerk"
+	call.Attrs["gen_ai.agent.name"] = "clerk"
 	r.send(shop, call)
 	_, run := agentRunSpans("clerk", 2)
 	require.False(t, r.countsTotal(t, shop, run))
@@ -58,6 +62,7 @@ func TestTotalsCountAgainOnceAnAgentsCallsStayAway(t *testing.T) {
 	var r pipeline
 	call, run := agentRunSpans("clerk", 1)
 	r.send(shop, call, run)
+	const maxRunsWithoutCalls = 30
 	for i := range maxRunsWithoutCalls + 2 {
 		_, run = agentRunSpans("clerk", 2+i)
 		require.Equal(t, i >= maxRunsWithoutCalls, r.countsTotal(t, shop, run), i)
@@ -67,46 +72,6 @@ func TestTotalsCountAgainOnceAnAgentsCallsStayAway(t *testing.T) {
 func TestSpanStreamCountsTheTotalOfEveryRunWithoutCalls(t *testing.T) {
 	call, first := agentRunSpans("clerk", 1)
 	_, second := agentRunSpans("clerk", 2)
-	counts := replay(t, []recorded{{0, packedPath, Pack((&pipeline{}).spans(shop, call, first, second))}}, 2*GracePeriod)
+	counts := replay(t, []recorded{{0, packedPath, span.Pack((&pipeline{}).spans(shop, call, first, second))}}, 2*turns.GracePeriod)
 	require.InDelta(t, 2000, counts["bot_llm_input_tokens_total"], 0)
-}
-
-// forgetDetails has the effect of maxRemembered further spans, twice.
-func (r *pipeline) forgetDetails() {
-	for range 2 {
-		r.memory.current.spans = nil
-		r.memory.rotate()
-	}
-}
-
-func TestTotalIsDroppedIfItsCallsWereForgotten(t *testing.T) {
-	var r pipeline
-	call, run := agentRunSpans("clerk", 1)
-	r.send(shop, call)
-	nestedCall, nestedRun := agentRunSpans("planner", 2)
-	nestedCall.span = "sdk/3<2"
-	r.send(shop, nestedCall)
-	lostCall, lostRun := agentRunSpans("writer", 3)
-	r.lose(shop, lostCall)
-	r.forgetDetails()
-	require.Empty(t, r.memory.previous.descendants)
-
-	require.False(t, r.countsTotal(t, shop, run))
-	r.send(shop, testSpan{"sdk/2<1", 200, 209, attrMap{"trace": 2}})
-	require.False(t, r.countsTotal(t, shop, nestedRun), "a plain span lies between the run and its call")
-	require.True(t, r.countsTotal(t, shop, lostRun), "the call was never stored")
-}
-
-func TestEvidenceOnAgentsIsBounded(t *testing.T) {
-	var forgotten forgottenCalls
-	for i := range 2*maxForgottenParents + 1 {
-		forgotten.add(parentOfCall{span: digest(i + 1)})
-	}
-	require.Equal(t, maxForgottenParents+1, len(forgotten.current)+len(forgotten.previous))
-
-	var agents instrumentedAgents
-	for i := range maxInstrumentedAgents + 1 {
-		agents.add(agentKey{bot: digest(i)})
-	}
-	require.Len(t, agents, 1)
 }

@@ -4,12 +4,12 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"maps"
 	"slices"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	"pgregory.net/rapid"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
 )
 
 var (
@@ -55,25 +55,6 @@ func TestDuplicatesAreDetectedAcrossRequests(t *testing.T) {
 	requireEvents(t, "testdata/requests.txtar", got)
 }
 
-// The Deduplicator bounds its memory by keeping two generations of spans. A duplicate is still
-// detected after one generation has filled up, but not after two.
-func TestSpansAreForgottenAfterTwoGenerations(t *testing.T) {
-	tool := attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": "search"}
-	inner, outer := testSpan{"a/2<1", 1, 8, tool}, testSpan{"b/1", 0, 9, tool}
-	for _, two := range [][2]testSpan{{inner, outer}, {outer, inner}, {{"a/2", 1, 8, chats}, {"b/1", 0, 9, chats}}} {
-		for full, want := range []int{1, 1, 2} {
-			r, others := pipeline{}, NewDelivery()
-			r.send(shop, two[0])
-			for i := range full * maxRemembered {
-				r.memory.await(digestOf(fmt.Sprint("other ", i)), descendant{delivery: others})
-				require.LessOrEqual(t, len(r.memory.current.spans)+len(r.memory.current.descendants), maxRemembered)
-			}
-			r.send(shop, two[1])
-			require.Len(t, r.events, want, "%v after %d memories", two, full)
-		}
-	}
-}
-
 func TestSpansOfDifferentBotsAreNotDuplicates(t *testing.T) {
 	r := pipeline{}
 	r.send(attrMap{"service.name": "gateway"}, testSpan{"a/2<1", 1, 8, chats})
@@ -85,9 +66,9 @@ func TestSpansOfDifferentBotsAreNotDuplicates(t *testing.T) {
 // request then cannot be stored, the later request must fail too, so that its sender retries.
 func TestRequestFailsIfItsDependencyWasNotStored(t *testing.T) {
 	r := pipeline{}
-	first, second, third := NewDelivery(), NewDelivery(), NewDelivery()
-	mark := func(d *Delivery, one testSpan) bool {
-		return r.translator().Translate(r.spans(shop, one), &r.memory, d)[0].hasOwnEvent()
+	first, second, third := dedup.NewDelivery(), dedup.NewDelivery(), dedup.NewDelivery()
+	mark := func(d *dedup.Delivery, one testSpan) bool {
+		return r.translator().Translate(r.spans(shop, one), &r.memory, d)[0].HasOwnEvent()
 	}
 	inner, outer := testSpan{"a/2<1", 1, 8, chats}, testSpan{"b/1", 0, 9, chats}
 	require.True(t, mark(first, inner))
@@ -100,7 +81,7 @@ func TestRequestFailsIfItsDependencyWasNotStored(t *testing.T) {
 
 	gone, cancel := context.WithCancel(t.Context())
 	cancel()
-	fourth := NewDelivery()
+	fourth := dedup.NewDelivery()
 	require.False(t, mark(fourth, inner))
 	require.ErrorIs(t, fourth.Finish(gone, nil), context.Canceled)
 }
@@ -125,30 +106,6 @@ func TestIdenticalConcurrentCallsAreCountedSeparately(t *testing.T) {
 		r.send(shop, testSpan{fmt.Sprint("a/", i), i, 100, chats})
 	}
 	require.Len(t, r.events, 50)
-}
-
-// Arbitrary parent links, including cycles, unknown parents and repeated IDs, must not cause a hang
-// or a rejected event.
-func TestArbitraryTracesAreNeverRejected(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		id := rapid.SampledFrom([]string{"1", "2", "3", "4", "5", "6"})
-		value := rapid.SampledFrom([]any{"chat", "tool", "AGENT", "invoke_agent", "execute_tool", "acompletion", 100, 0, -1, 2.5, "100", "", "{", `{"usage":1}`, "LLM", "embeddings"})
-		attribute := rapid.SampledFrom(slices.Sorted(maps.Keys(keptAttributes)))
-		r := pipeline{}
-		for range rapid.IntRange(1, 3).Draw(t, "requests") {
-			var reports []testSpan
-			for range rapid.IntRange(1, 8).Draw(t, "spans") {
-				all := attrMap{"gen_ai.operation.name": value.Draw(t, "operation"), "gen_ai.request.model": "m", "gen_ai.usage.input_tokens": value.Draw(t, "tokens")}
-				for range rapid.IntRange(0, 4).Draw(t, "attributes") {
-					all[attribute.Draw(t, "attribute")] = value.Draw(t, "value")
-				}
-				from := rapid.Uint64Range(0, 20).Draw(t, "from")
-				reports = append(reports, testSpan{id.Draw(t, "scope") + "/" + id.Draw(t, "id") + "<" + id.Draw(t, "parent"), from, from + rapid.Uint64Range(0, 20).Draw(t, "took"), all})
-			}
-			r.send(shop, reports...)
-		}
-		require.Empty(t, r.rejected)
-	})
 }
 
 func TestParentCycleIsCountedOnce(t *testing.T) {

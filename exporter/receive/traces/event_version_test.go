@@ -6,6 +6,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // During an upgrade, two receivers can publish the same span's event, one with the version and one
@@ -20,9 +22,9 @@ func TestVersionIsCarriedWithoutChangingTheEventsIdentity(t *testing.T) {
 			"gen_ai.operation.name": "chat", "gen_ai.conversation.id": "c",
 			"event": attrMap{"gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": 1},
 		}}
-		chats := NewTurnAssembler()
-		chats.Add(repack(t, (&pipeline{}).spans(resource, turn)), Path{}, 0)
-		translator.TranslateCompleted(chats.Complete(int64(2*GracePeriod), HandoverToolMatcher(nil)), &Memory{})
+		chats := turns.NewAssembler()
+		chats.Add(repack(t, (&pipeline{}).spans(resource, turn)), span.Path{}, 0)
+		translator.TranslateCompleted(chats.Complete(int64(2*turns.GracePeriod), turns.HandoverToolMatcher(nil)), &Memory{})
 		return versions, ids
 	}
 	versions, ids := translate(attrMap{"service.name": "shop", "service.version": "1.4.0"})

@@ -7,6 +7,9 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // Explanation describes the events that a span produces, or why it produces none.
@@ -20,7 +23,7 @@ type Explanation struct {
 // Explainer processes a file of saved requests as a receiver with the same settings would.
 type Explainer struct {
 	Config        event.Config
-	Attributes    AttributeNames
+	Attributes    span.AttributeNames
 	ChatBots      []string // bots that are opted in to chat metrics even without bot.chats=true
 	HandoverTools []string
 	Observer      Observer // may be nil
@@ -28,30 +31,30 @@ type Explainer struct {
 
 // Explain is [Explainer.Explain] with the default chat settings.
 func Explain(saved []byte, c event.Config, report func(Explanation)) error {
-	return Explainer{Config: c, HandoverTools: HandoverTools}.Explain(saved, report)
+	return Explainer{Config: c, HandoverTools: turns.HandoverTools}.Explain(saved, report)
 }
 
 // Explain reports which events each span in a file of saved requests produces, or why it produces
 // none. It processes the requests in order.
 func (x Explainer) Explain(saved []byte, report func(Explanation)) error {
 	var memory Memory
-	chats, decoder := NewTurnAssembler(), NewDecoder(x.Attributes)
+	chats, decoder := turns.NewAssembler(), span.NewDecoder(x.Attributes)
 	decoder.AlwaysReadMessages = true
-	err := decoder.readSaved(saved, func(spans []*Span) {
-		var plain, optedIn []*Span
+	err := decoder.ReadSaved(saved, func(spans []*span.Span) {
+		var plain, optedIn []*span.Span
 		for _, s := range spans {
-			if s.OptedIn() || slices.Contains(x.ChatBots, s.Bot(Path{})) {
+			if s.OptedIn() || slices.Contains(x.ChatBots, s.ResolveBot(span.Path{})) {
 				optedIn = append(optedIn, s)
 			} else {
 				plain = append(plain, s)
 			}
 		}
 		if x.Observer != nil {
-			x.Observer.Received(plain, Path{}, false)
-			x.Observer.Received(optedIn, Path{}, true)
+			x.Observer.Received(plain, span.Path{}, false)
+			x.Observer.Received(optedIn, span.Path{}, true)
 		}
-		chats.Add(optedIn, Path{}, 0)
-		x.explainSteps(nil, report, func(t *Translator) []*Step { return t.Translate(plain, &memory, alreadyStored) })
+		chats.Add(optedIn, span.Path{}, 0)
+		x.explainSteps(nil, report, func(t *Translator) []*Step { return t.Translate(plain, &memory, dedup.AlreadyStored) })
 	})
 	if err != nil {
 		return err
@@ -61,31 +64,31 @@ func (x Explainer) Explain(saved []byte, report func(Explanation)) error {
 }
 
 // explainTurns completes and explains all spans in the assembler.
-func (x Explainer) explainTurns(chats *TurnAssembler, report func(Explanation)) {
+func (x Explainer) explainTurns(chats *turns.Assembler, report func(Explanation)) {
 	var memory Memory
-	isHandoverTool := HandoverToolMatcher(x.HandoverTools)
+	isHandoverTool := turns.HandoverToolMatcher(x.HandoverTools)
 	completeUntil := func(end int64) {
 		for at, more := chats.NextDeadline(); more && at <= end; at, more = chats.NextDeadline() {
 			completed := chats.Complete(at, isHandoverTool)
 			x.explainSteps(completed, report, func(t *Translator) []*Step { return t.TranslateCompleted(completed, &memory) })
 		}
 	}
-	completeUntil(int64(GracePeriod))
+	completeUntil(int64(turns.GracePeriod))
 	if x.Observer != nil { // the file has ended, so the remaining spans will wait in vain
-		x.Observer.Waiting(chats.Waits(int64(parentTimeout)))
+		x.Observer.Waiting(chats.Waits(int64(turns.ParentTimeout)))
 	}
 	completeUntil(math.MaxInt64)
 }
 
 // explainSteps calls the given translation function and reports an Explanation for each span that
 // it processed. The argument "completed" is nil if the spans did not come from the assembler.
-func (x Explainer) explainSteps(completed *Completed, report func(Explanation), translate func(*Translator) []*Step) {
-	explanations := map[*Span]*Explanation{}
+func (x Explainer) explainSteps(completed *turns.Completed, report func(Explanation), translate func(*Translator) []*Step) {
+	explanations := map[*span.Span]*Explanation{}
 	var explained []*Step
 	of := func(s *Step) *Explanation {
 		if explanations[s.Span] == nil {
 			explained = append(explained, s)
-			explanations[s.Span] = &Explanation{Span: s.name, Instrumentation: s.scope}
+			explanations[s.Span] = &Explanation{Span: s.Name(), Instrumentation: s.Scope()}
 		}
 		return explanations[s.Span]
 	}
@@ -121,13 +124,13 @@ func (x Explainer) explainSteps(completed *Completed, report func(Explanation), 
 
 // reasonForNoEvent explains why a span has no event of its own.
 func (s *Step) reasonForNoEvent() string {
-	counted := s.duplicateOf()
+	counted := s.DuplicateOf()
 	switch {
 	case counted != nil:
-		return fmt.Sprintf("duplicate of span %q from %s; any extra details were merged into that span's event", counted.name,
-			cmp.Or(counted.scope, "the same process"))
-	case s.isActivity():
+		return fmt.Sprintf("duplicate of span %q from %s; any extra details were merged into that span's event", counted.Name(),
+			cmp.Or(counted.Scope(), "the same process"))
+	case s.IsActivity():
 		return "duplicate of a span in an earlier request"
 	}
-	return s.ignoredBecause()
+	return s.IgnoredBecause()
 }

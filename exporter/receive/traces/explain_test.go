@@ -7,11 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 func TestEveryReasonForNoEventIsExplained(t *testing.T) {
 	chat := attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "m", "name": "ask"}
-	var r pipeline
 	var saved []byte // the Collector's file exporter prefixes each request with its length
 	for _, reports := range [][]testSpan{
 		{{"outer/1", 0, 9, chat}, {"inner/2<1", 1, 8, chat}},
@@ -25,10 +26,10 @@ func TestEveryReasonForNoEventIsExplained(t *testing.T) {
 		{{"e/", 0, 9, chat}},
 		{{"f/10", 0, 9, attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk", "gen_ai.usage.input_tokens": 7}}},
 	} {
-		request := encodeUnchanged(r.spans(attrMap{"service.name": "shop"}, reports...))
+		request := spantest.Request(shop, reports...)
 		saved = append(binary.BigEndian.AppendUint32(saved, uint32(len(request))), request...)
 	}
-	require.True(t, IsTraces(saved))
+	require.True(t, span.IsTraces(saved))
 	fates, events := map[string]string{}, []string{}
 	require.NoError(t, Explain(saved, event.Config{}, func(f Explanation) {
 		fates[f.Instrumentation] = f.Reason
@@ -71,7 +72,7 @@ func TestTracesSavedByViewersAreConvertedOrExplained(t *testing.T) {
 		`{"specversion": "1.0"}`:                                                                                                "",
 		`7`:                                                                                                                     "",
 	} {
-		require.Equal(t, want != "", IsTraces([]byte(saved)), saved)
+		require.Equal(t, want != "", span.IsTraces([]byte(saved)), saved)
 		if want == "" {
 			continue
 		}
@@ -96,7 +97,7 @@ func TestSavedFilesMayMixSignalsAndErrorsNameTheLine(t *testing.T) {
 		"not OTLP":                    {metrics + "\n" + `{"resourceSpans": 1}`, "line 3 has invalid OTLP traces"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			require.True(t, IsTraces([]byte(c.saved)))
+			require.True(t, span.IsTraces([]byte(c.saved)))
 			n := 0
 			err := Explain([]byte(c.saved), event.Config{}, func(Explanation) { n++ })
 			if c.wantErr != "" {
@@ -111,7 +112,7 @@ func TestSavedFilesMayMixSignalsAndErrorsNameTheLine(t *testing.T) {
 
 func TestExplainShowsTheMessagesOfATurn(t *testing.T) {
 	resource := attrMap{"service.name": "shop", "bot.chats": "true"}
-	saved := requestOf(resource, testSpan{"openai/2<1", 10, 90, chats}, testSpan{"agents/1", 0, 100, agent}, testSpan{"shop/3", 200, 300, attrMap{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1, "about": "/1"}})
+	saved := spantest.Request(resource, testSpan{"openai/2<1", 10, 90, chats}, testSpan{"agents/1", 0, 100, agent}, testSpan{"shop/3", 200, 300, attrMap{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1, "about": "/1"}})
 	var events []string
 	require.NoError(t, Explain(saved, event.Config{}, func(f Explanation) {
 		for _, payload := range f.Events {
@@ -129,7 +130,7 @@ func TestExplainShowsTheMessagesOfATurn(t *testing.T) {
 }
 
 func TestExplainShowsADeferredAnswer(t *testing.T) {
-	request := jsonRequest(jsonAttributes("bot.chats", "true"), "s", jsonAttributes("gen_ai.operation.name", "chat", "session.id", "c",
+	request := spantest.JSONRequest(spantest.JSONAttributes("bot.chats", "true"), "s", spantest.JSONAttributes("gen_ai.operation.name", "chat", "session.id", "c",
 		"llm.finish_reason", "tool_calls"))
 	var last []byte
 	require.NoError(t, Explain(request, event.Config{}, func(f Explanation) { last = f.Events[len(f.Events)-1] }))
@@ -149,17 +150,4 @@ func TestControlFlowExceptionsAreNotErrors(t *testing.T) {
 			require.Equal(t, wantError, e.Data["error"], "%s in %s", class, attribute)
 		}
 	}
-}
-
-// encodeUnchanged returns an OTLP protobuf request. Unlike Pack, it keeps all span names.
-func encodeUnchanged(spans []*Span) (request []byte) {
-	for _, s := range spans {
-		request = nested(request, 1, func(b []byte) []byte {
-			b = nested(b, 1, func(b []byte) []byte { return packAttributes(b, 1, s.resource.attrs) })
-			return nested(b, 2, func(b []byte) []byte {
-				return nested(nested(b, 1, func(b []byte) []byte { return text(b, 1, s.scope) }), 2, s.pack)
-			})
-		})
-	}
-	return request
 }

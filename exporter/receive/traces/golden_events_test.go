@@ -16,6 +16,8 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -119,9 +121,9 @@ func TestRecordedInstrumentationsProduceGoldenEvents(t *testing.T) {
 		var memory Memory
 		translator := Translator{Emit: func(_ *Step, _ *event.Event, payload []byte) { got[name] = append(got[name], formatEvent(payload)) }}
 		for _, request := range requests {
-			spans, err := readSpans(request, true)
+			spans, err := span.ReadAll(request, true)
 			require.NoError(t, err)
-			translator.Translate(spans, &memory, alreadyStored)
+			translator.Translate(spans, &memory, dedup.AlreadyStored)
 		}
 	}
 	requireEvents(t, "testdata/instrumentations.txtar", got)

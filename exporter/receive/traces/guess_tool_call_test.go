@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
 )
 
 func TestSpanNamedAfterItsToolIsAToolCall(t *testing.T) {
@@ -16,7 +18,7 @@ func TestSpanNamedAfterItsToolIsAToolCall(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			var r pipeline
 			spans := r.spans(shop, testSpan{"s/1", 0, 9, attrMap{"name": name, "tool.name": "search"}})
-			r.translator().Translate(repack(t, spans), &r.memory, alreadyStored)
+			r.translator().Translate(repack(t, spans), &r.memory, dedup.AlreadyStored)
 			require.Len(t, r.events, want)
 			require.Equal(t, want, strings.Count(strings.Join(r.events, " "), " tool=search "))
 		})

@@ -10,12 +10,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // messagesOf replays requests, waits for a day, and returns the time, type and user of each message.
 func messagesOf(t *testing.T, requests ...recorded) (messages []string) {
 	t.Helper()
-	_, lines := replayWithEvents(t, requests, voteWindow)
+	_, lines := replayWithEvents(t, requests, turns.VoteWindow)
 	for _, line := range lines {
 		if words := strings.Fields(line); strings.HasPrefix(words[1], "message.") {
 			user := slices.DeleteFunc(words[2:], func(word string) bool { return !strings.HasPrefix(word, "user=") })
@@ -26,7 +29,7 @@ func messagesOf(t *testing.T, requests ...recorded) (messages []string) {
 }
 
 func sentAfter(d time.Duration, spans ...testSpan) recorded {
-	return recorded{d.Seconds(), packedPath, Pack((&pipeline{}).spans(shop, spans...))}
+	return recorded{d.Seconds(), packedPath, span.Pack((&pipeline{}).spans(shop, spans...))}
 }
 
 // namedCall returns an LLM call that has a conversation ID and is a child of span 1.
@@ -39,14 +42,14 @@ func TestLongTurnIsAnsweredWhenItEnds(t *testing.T) {
 		time.Minute:      {"08:00:00.000 message.user user=u", "08:01:00.000 message.bot"},
 		15 * time.Minute: {"08:00:00.000 message.user user=u", "08:15:00.000 message.bot"},
 		27 * time.Minute: {"08:00:00.000 message.user user=u", "08:27:00.000 message.bot"},
-		// After maxParentWait, the user's message is counted without the root span and its user ID.
+		// After MaxParentWait, the user's message is counted without the root span and its user ID.
 		40 * time.Minute: {"08:00:00.100 message.user user=c", "08:40:00.000 message.bot"},
 		3 * time.Hour:    {"08:00:00.100 message.user user=c", "11:00:00.000 message.bot"},
 	} {
 		t.Run(length.String(), func(t *testing.T) {
 			end := uint64(length.Milliseconds())
 			root := testSpan{"agents/1", 0, end, attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.conversation.id": "c", "user.id": "u"}}
-			otherTurn := plainSpan("other") // makes old traces expire before the root arrives
+			otherTurn := testSpan{"http/1", 0, 10, attrMap{"trace": "other", "server": true, "http.request.method": "GET"}} // makes old traces expire before the root arrives
 
 			got := messagesOf(t, sentAfter(0, namedCall("2", 100, 1000)), sentAfter(length-time.Minute, otherTurn),
 				sentAfter(time.Minute, namedCall("3", end-1000, end-100), root))
@@ -81,13 +84,13 @@ func TestCallsInALongSessionAreAllAnswered(t *testing.T) {
 
 func TestWrongClockKeepsResponseTimesAndOrder(t *testing.T) {
 	const maxPast, maxFuture = 24 * time.Hour, 5 * time.Minute
-	lastEnd := time.Unix(int64(second), 0).Add(12 * time.Second)
+	lastEnd := time.Unix(int64(spantest.StartSecond), 0).Add(12 * time.Second)
 	for skew, shifted := range map[time.Duration]bool{time.Hour: true, -48 * time.Hour: true, time.Minute: false, -23 * time.Hour: false} {
 		t.Run(fmt.Sprint("sender's clock is off by ", skew), func(t *testing.T) {
 			agent := attrMap{"gen_ai.conversation.id": "c"}
-			c := NewTurnAssembler()
-			c.Add((&pipeline{}).spans(shop, testSpan{"agents/1", 0, 3000, agent}, namedCall("2", 1000, 2000), testSpan{"agents/3", 10_000, 12_000, agent}), Path{}, 0)
-			completed, now := c.Complete(int64(GracePeriod), HandoverToolMatcher(nil)), lastEnd.Add(-skew)
+			c := turns.NewAssembler()
+			c.Add((&pipeline{}).spans(shop, testSpan{"agents/1", 0, 3000, agent}, namedCall("2", 1000, 2000), testSpan{"agents/3", 10_000, 12_000, agent}), span.Path{}, 0)
+			completed, now := c.Complete(int64(turns.GracePeriod), turns.HandoverToolMatcher(nil)), lastEnd.Add(-skew)
 
 			completed.CorrectClocks(now, maxPast, maxFuture)
 
@@ -116,7 +119,7 @@ func TestRunningTurnsWithSeveralSpans(t *testing.T) {
 		sentAfter(3*time.Second, namedCall("4", 6000, 9000)),
 	}
 	failedCall := namedCall("2", 100, 1000)
-	failedCall.attrs["error"] = "timeout"
+	failedCall.Attrs["error"] = "timeout"
 	for name, c := range map[string]struct {
 		requests []recorded
 		answers  []string

@@ -1,21 +1,25 @@
 package traces
 
-import "github.com/bot-exporter/bot-exporter/collectors/event"
+import (
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
+)
 
 // Observer follows the processing of spans for diagnostics. It must not modify or keep its arguments.
 type Observer interface {
-	// Received is called with decoded spans. The argument "chats" says whether they go to a [TurnAssembler].
-	Received(spans []*Span, path Path, chats bool)
+	// Received is called with decoded spans. The argument "chats" says whether they go to a [Assembler].
+	Received(spans []*span.Span, path span.Path, chats bool)
 	// Translated is called after spans were converted into events.
 	Translated(*Outcome)
-	// Waiting is called with the result of [TurnAssembler.Waits].
-	Waiting(map[string]Wait)
+	// Waiting is called with the result of [Assembler.Waits].
+	Waiting(map[string]turns.Wait)
 }
 
 // Outcome is the result of one translation.
 type Outcome struct {
 	Steps  []*Step
-	Turns  []Turn
+	Turns  []turns.Summary
 	Events []Emitted
 }
 

@@ -3,26 +3,21 @@ package traces
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	trace "go.opentelemetry.io/proto/otlp/trace/v1"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // thrown returns the attributes of an exception event.
 func thrown(class, message string) attrMap {
 	return attrMap{"exception.type": class, "exception.message": message}
-}
-
-func merged(all ...attrMap) attrMap {
-	sum := attrMap{}
-	for _, attrs := range all {
-		maps.Copy(sum, attrs)
-	}
-	return sum
 }
 
 func TestErrorTypesAndMessagesAreClassified(t *testing.T) {
@@ -60,30 +55,20 @@ func TestErrorTypesAndMessagesAreClassified(t *testing.T) {
 				want = c.class
 			}
 			call := attrMap{"gen_ai.operation.name": "chat", "answer began": 1, "event": thrown(c.class, c.message)}
-			require.Equal(t, want, eventOf(t, merged(call, attrMap{"error.type": c.class})).Data["error"], "with error.type")
+			require.Equal(t, want, eventOf(t, spantest.Merged(call, attrMap{"error.type": c.class})).Data["error"], "with error.type")
 			require.Equal(t, map[bool]string{false: "call ok, answered", true: "call " + c.class + ", unanswered"}[c.fails],
-				outcomesInChat(t, testSpan{"s/1", 0, 9, merged(call, attrMap{"gen_ai.conversation.id": "c", statusError: true})}))
+				outcomesInChat(t, testSpan{"s/1", 0, 9, spantest.Merged(call, attrMap{"gen_ai.conversation.id": "c", statusError: true})}))
 		})
 	}
 }
 
 // statusError is a key that makes spansWithStatus set the status ERROR without an exception.
-const statusError = "gen_ai.output.status"
-
-func spansWithStatus(reports []testSpan) []*Span {
-	spans := (&pipeline{}).spans(shop, reports...)
-	for i, r := range reports {
-		if r.attrs[statusError] != nil {
-			spans[i].status = trace.Status_STATUS_CODE_ERROR
-		}
-	}
-	return spans
-}
+const statusError = "failed"
 
 // outcomesInChat passes spans through the turn assembler, and summarizes the calls, the runs and the turn.
 func outcomesInChat(t *testing.T, reports ...testSpan) string {
 	t.Helper()
-	_, events := replayWithEvents(t, []recorded{{0, packedPath, Pack(spansWithStatus(reports))}}, 2*GracePeriod)
+	_, events := replayWithEvents(t, []recorded{{0, packedPath, span.Pack((&pipeline{}).spans(shop, reports...))}}, 2*turns.GracePeriod)
 	answered := slices.ContainsFunc(events, func(e string) bool { return strings.Contains(e, " message.bot ") })
 	return outcomes(events) + map[bool]string{true: ", answered", false: ", unanswered"}[answered]
 }
@@ -107,10 +92,10 @@ func outcomes(events []string) string {
 
 func TestOutcomeDependsOnEnclosingAndNestedSpans(t *testing.T) {
 	run := func(attrs attrMap) testSpan {
-		return testSpan{"s/1", 0, 5000, merged(attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "a", "session.id": "c"}, attrs)}
+		return testSpan{"s/1", 0, 5000, spantest.Merged(attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "a", "session.id": "c"}, attrs)}
 	}
 	call := func(id string, end uint64, attrs attrMap) testSpan {
-		return testSpan{id, 1, end, merged(attrMap{"gen_ai.operation.name": "chat"}, attrs)}
+		return testSpan{id, 1, end, spantest.Merged(attrMap{"gen_ai.operation.name": "chat"}, attrs)}
 	}
 	const firstChunk = "gen_ai.response.time_to_first_chunk" // the user stops a reply that has begun
 	stop, bare := attrMap{"error": "CancelledError", firstChunk: 0.1}, attrMap{statusError: true, firstChunk: 0.1}
@@ -135,9 +120,9 @@ func TestOutcomeDependsOnEnclosingAndNestedSpans(t *testing.T) {
 		"timeout by cancellation": {
 			[]testSpan{run(attrMap{"error": "TimeoutError"}), {"s/2<1", 0, 5000, nil}, call("s/3<2", 4999, stop)}, "call TimeoutError, run failed", false},
 		"timeout long after a stop":  {[]testSpan{run(attrMap{"error": "TimeoutError"}), call("s/2<1", 100, stop)}, "call ok, run failed", false},
-		"error.type names a timeout": {[]testSpan{run(merged(stop, attrMap{"error.type": "timeout"}))}, "run failed", false},
+		"error.type names a timeout": {[]testSpan{run(spantest.Merged(stop, attrMap{"error.type": "timeout"}))}, "run failed", false},
 		"Langfuse's level": {
-			[]testSpan{run(level), call("s/2<1", 4999, merged(level, attrMap{"langfuse.observation.status_message": "CancelledError"}))},
+			[]testSpan{run(level), call("s/2<1", 4999, spantest.Merged(level, attrMap{"langfuse.observation.status_message": "CancelledError"}))},
 			"call ok, run success", true},
 		"only the outer of two duplicates fails": {
 			[]testSpan{run(bare), call("s/2<1", 4999, attrMap{"error": "Boom"}), call("s/3<2", 4998, nil)}, "call Boom, run failed", false},
@@ -152,24 +137,24 @@ func TestOutcomeDependsOnEnclosingAndNestedSpans(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			require.Equal(t, c.want+map[bool]string{true: ", answered", false: ", unanswered"}[c.answered], outcomesInChat(t, c.spans...))
 			var r pipeline
-			r.translator().Translate(spansWithStatus(c.spans), &r.memory, alreadyStored)
+			r.translator().Translate((&pipeline{}).spans(shop, c.spans...), &r.memory, dedup.AlreadyStored)
 			require.Equal(t, c.want, outcomes(r.events), "without chats")
 		})
 	}
 }
 
 func TestErrorMessagesAreNotStored(t *testing.T) {
-	spans := spansWithStatus([]testSpan{{"s/1", 0, 9, attrMap{
+	spans := (&pipeline{}).spans(shop, testSpan{"s/1", 0, 9, attrMap{
 		"event": thrown("Error", "secret: context canceled"), "langfuse.observation.status_message": "secret timeout",
-	}}})
-	require.NotContains(t, string(Pack(spans)), "secret")
+	}})
+	require.NotContains(t, string(span.Pack(spans)), "secret")
 }
 
 // dataOf returns one field from each event of the given type.
 func (r *pipeline) dataOf(t *testing.T, kind, field string) (values []string) {
 	t.Helper()
 	for _, payload := range r.payloads {
-		var e decodedEvent
+		var e spantest.Event
 		require.NoError(t, json.Unmarshal(payload, &e))
 		if e.Type == "bot."+kind {
 			values = append(values, fmt.Sprint(e.Data[field]))

@@ -10,6 +10,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // randomCall returns the attributes of an LLM call with random roles, finish reason and tool request.
@@ -79,10 +82,10 @@ func randomRequests(r *rand.Rand, badIDs bool) (requests [][]testSpan) {
 				attrs["gen_ai.conversation.id"] = fmt.Sprint("c", r.IntN(2))
 			}
 			if voice && r.IntN(2) == 0 {
-				attrs["name"] = []string{userTurn, agentTurn}[r.IntN(2)]
+				attrs["name"] = []string{"user_turn", "agent_turn"}[r.IntN(2)]
 			}
 			if pipecat && i == 0 {
-				attrs = attrMap{"trace": trace, turnNumber: 1 + r.IntN(2), "conversation.id": "c0"}
+				attrs = attrMap{"trace": trace, "turn.number": 1 + r.IntN(2), "conversation.id": "c0"}
 			}
 			from := r.Uint64N(period)
 			spans = append(spans, testSpan{fmt.Sprint("s", r.IntN(2), "/", id, "<", parent), from, from + r.Uint64N(5000), attrs})
@@ -99,10 +102,10 @@ func randomRequests(r *rand.Rand, badIDs bool) (requests [][]testSpan) {
 func TestRandomSpansAreAllCountedAndFreed(t *testing.T) {
 	pauses := []time.Duration{0, time.Second, 6 * time.Second, 11 * time.Minute, 16 * time.Minute, 31 * time.Minute}
 	for seed := range uint64(2000) {
-		r, c, now := rand.New(rand.NewPCG(seed, 0)), NewTurnAssembler(), int64(second)*1e9
+		r, c, now := rand.New(rand.NewPCG(seed, 0)), turns.NewAssembler(), int64(spantest.StartSecond)*1e9
 		limited := seed%2 == 0
 		if limited {
-			c.limits = memoryLimits{inGracePeriod: r.IntN(4), waiting: r.Int64N(8000), traces: r.Int64N(6000), withoutTurns: r.Int64N(2000)}
+			c.Limits = turns.MemoryLimits{InGracePeriod: r.IntN(4), Waiting: r.Int64N(8000), Traces: r.Int64N(6000), WithoutTurns: r.Int64N(2000)}
 		}
 		var memory Memory
 		var events []event.Event
@@ -118,23 +121,20 @@ func TestRandomSpansAreAllCountedAndFreed(t *testing.T) {
 					return
 				}
 				require.Less(t, rounds, 1000, "seed %d: Complete makes no progress", seed)
-				translator.TranslateCompleted(c.Complete(at, HandoverToolMatcher(HandoverTools)), &memory)
+				translator.TranslateCompleted(c.Complete(at, turns.HandoverToolMatcher(turns.HandoverTools)), &memory)
 			}
 		}
 		require.NotPanics(t, func() {
 			for _, request := range randomRequests(r, limited) {
-				c.Add((&pipeline{}).spans(shop, request...), Path{}, now)
+				c.Add((&pipeline{}).spans(shop, request...), span.Path{}, now)
 				wait(pauses[r.IntN(len(pauses))])
 			}
-			wait(2 * maxParentWait)
-			c.Complete(now+int64(2*voteWindow), HandoverToolMatcher(nil))
+			wait(2 * turns.MaxParentWait)
+			c.Complete(now+int64(2*turns.VoteWindow), turns.HandoverToolMatcher(nil))
 		}, "seed %d", seed)
 		if !limited { // a repeated span is counted again if its trace has been evicted
 			requireConsistentEvents(t, events, seed)
 		}
-		require.Equal(t, [10]int64{}, [10]int64{
-			c.waitingBytes, int64(c.inGracePeriod), c.open.size, c.withoutTurns.size, c.recent.size, c.finished.size,
-			int64(len(c.traces)), int64(len(c.recentTurns)), int64(c.Waiting()), int64(len(c.deferred)),
-		}, "seed %d", seed)
+		require.True(t, c.IsEmpty(), "seed %d: all memory must be freed", seed)
 	}
 }

@@ -17,6 +17,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
@@ -50,7 +52,7 @@ func recordings(t testing.TB) (all []recording) {
 	return all
 }
 
-// replay feeds requests to a TurnAssembler at their recorded times, lets the given extra time pass, and
+// replay feeds requests to a Assembler at their recorded times, lets the given extra time pass, and
 // returns the resulting metric values.
 func replay(t testing.TB, requests []recorded, after time.Duration) map[string]float64 {
 	t.Helper()
@@ -61,7 +63,7 @@ func replay(t testing.TB, requests []recorded, after time.Duration) map[string]f
 // replayWithEvents is like replay, but also returns the deduplicated events, one line each.
 func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (counts map[string]float64, lines []string) {
 	t.Helper()
-	c, memory, human := NewTurnAssembler(), &Memory{}, HandoverToolMatcher(HandoverTools)
+	c, memory, human := turns.NewAssembler(), &Memory{}, turns.HandoverToolMatcher(turns.HandoverTools)
 	counts = map[string]float64{}
 	chats, users, ids := map[string]bool{}, map[string]bool{}, map[string]bool{}
 	translator := Translator{
@@ -104,38 +106,28 @@ func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (c
 	for _, r := range requests {
 		now += int64(r.After * 1e9)
 		until(now)
-		read := Spans
+		read := span.Read
 		if strings.HasSuffix(r.Path, "/logs") {
-			read = Evaluations
+			read = span.ReadEvaluations
 		}
-		var spans []*Span
+		var spans []*span.Span
 		var err error
 		if r.Path == packedPath {
-			spans, err = Unpack(r.Body)
+			spans, err = span.Unpack(r.Body)
 		} else {
-			err = read(bytes.NewReader(r.Body), true, func(s *Span) error {
+			err = read(bytes.NewReader(r.Body), true, func(s *span.Span) error {
 				spans = append(spans, s)
 				return nil
 			})
 		}
 		require.NoError(t, err)
-		c.Add(repack(t, spans), Path{}, now)
+		c.Add(repack(t, spans), span.Path{}, now)
 	}
 	until(now + int64(after))
 	for days := range int64(3) { // let all retention periods expire
-		c.Complete(now+(1+days)*int64(voteWindow+lateSpanWindow), human)
+		c.Complete(now+(1+days)*int64(turns.VoteWindow+turns.LateSpanWindow), human)
 	}
-	require.Empty(t, c.traces)
-	require.Empty(t, c.recentTurns)
-	require.Empty(t, c.votes.list)
-	require.Empty(t, c.deadlines)
-	require.Empty(t, c.deferred)
-	for _, q := range []*traceQueue{&c.open, &c.withoutTurns, &c.recent, &c.finished} {
-		require.Zero(t, q.Len())
-		require.Zero(t, q.size)
-	}
-	require.Zero(t, c.waitingBytes)
-	require.Zero(t, c.inGracePeriod)
+	require.True(t, c.IsEmpty(), "all memory must be freed")
 	counts["bot_chats_started_total"], counts["bot_users_new_total"] = float64(len(chats)), float64(len(users))
 	return counts, lines
 }
@@ -149,8 +141,8 @@ func oneSpanPerRequest(requests []recorded) (all []recorded) {
 			all = append(all, r)
 			continue
 		}
-		err := Spans(bytes.NewReader(r.Body), true, func(s *Span) error {
-			list = append(list, string(Pack([]*Span{s})))
+		err := span.Read(bytes.NewReader(r.Body), true, func(s *span.Span) error {
+			list = append(list, string(span.Pack([]*span.Span{s})))
 			return nil
 		})
 		if err != nil {
@@ -172,9 +164,9 @@ func oneSpanPerRequest(requests []recorded) (all []recorded) {
 var messageListStart = regexp.MustCompile(
 	`"key":\s*"(input|gen_ai\.input\.messages|ai\.prompt\.messages)",\s*"value":\s*\{\s*"stringValue":\s*"\[\{`)
 
-// withLongPrompts makes the first message of each LLM call longer than maxText.
+// withLongPrompts makes the first message of each LLM call longer than (64<<10).
 func withLongPrompts(requests []recorded) []recorded {
-	padding := []byte(`$0\"text\":\"` + strings.Repeat("x", maxText) + `\",`)
+	padding := []byte(`$0\"text\":\"` + strings.Repeat("x", (64<<10)) + `\",`)
 	for i := range requests {
 		requests[i].Body = messageListStart.ReplaceAll(requests[i].Body, padding)
 	}
@@ -233,9 +225,9 @@ func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 				if voice && mode == "backwards" {
 					t.Skip("a voice turn is counted when its own span arrives, and SDKs export that span after its children")
 				}
-				after := 2 * GracePeriod
+				after := 2 * turns.GracePeriod
 				if r.name == "orphans" { // these spans wait for parents that never arrive
-					after += parentTimeout
+					after += turns.ParentTimeout
 				}
 				counts, events := replayWithEvents(t, change(slices.Clone(r.Requests)), after)
 				for _, name := range slices.Sorted(maps.Keys(r.Expected)) {
@@ -261,41 +253,41 @@ func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 func TestLargeTracesTakeLinearTime(t *testing.T) {
 	testutil.Slow(t)
 	const n = 50_000
+	call := attrMap{"gen_ai.operation.name": "chat", "gen_ai.conversation.id": "c"}
 	for name, c := range map[string]struct {
 		parent func(i int) int
 		first  string // conversation ID of the trace's root span
-		gap    uint64 // between the spans
+		gap    uint64 // between the spans, in milliseconds
 		turns  int
 	}{
 		"deep":      {func(i int) int { return i - 1 }, "c", 1, 1},
 		"wide":      {func(int) int { return 0 }, "c", 1, 1},
-		"session":   {func(int) int { return 0 }, "", 2 * minUserPause, n - 1},
+		"session":   {func(int) int { return 0 }, "", 2000, n - 1},
 		"side work": {func(int) int { return 0 }, "", 1, 1},
 	} {
 		for _, outerFirst := range []bool{true, false} {
 			t.Run(fmt.Sprint(name, " ", outerFirst), func(t *testing.T) {
 				defer watchdog.Watch("a large trace")()
-				from := newResource(nil)
-				var spans []*Span
-				for i := range n {
-					s := &Span{id: fmt.Sprint("t/", i), parent: fmt.Sprint("t/", c.parent(i)), name: "chat", resource: from}
-					s.start, s.end = uint64(i)*c.gap+1, uint64(i)*c.gap+2
-					if i > 0 || c.first != "" {
-						s.attrs.add("gen_ai.operation.name", "chat")
-						s.attrs.add("gen_ai.conversation.id", "c")
-					}
-					spans = append(spans, s)
+				described := make([]testSpan, n)
+				for i := range described {
+					start := uint64(i) * c.gap
+					described[i] = testSpan{fmt.Sprintf("sdk/%d<%d", i, c.parent(i)), start, start + 1, call}
 				}
-				if spans[0].parent = ""; !outerFirst {
+				described[0].ID = "sdk/0"
+				if c.first == "" {
+					described[0].Attrs = nil
+				}
+				spans := (&pipeline{}).spans(shop, described...)
+				if !outerFirst {
 					slices.Reverse(spans)
 				}
-				chats, events := NewTurnAssembler(), map[event.Kind]int{}
+				chats, events := turns.NewAssembler(), map[event.Kind]int{}
 				translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) { events[e.Kind]++ }}
 				for part := range slices.Chunk(spans, 100) {
-					chats.Add(part, Path{}, int64(time.Hour))
+					chats.Add(part, span.Path{}, int64(time.Hour))
 				}
 				for at, more := chats.NextDeadline(); more; at, more = chats.NextDeadline() {
-					translator.TranslateCompleted(chats.Complete(at, HandoverToolMatcher(nil)), &Memory{})
+					translator.TranslateCompleted(chats.Complete(at, turns.HandoverToolMatcher(nil)), &Memory{})
 				}
 				require.Equal(t, c.turns, events[event.MessageUser])
 				require.Equal(t, c.turns, events[event.MessageBot])

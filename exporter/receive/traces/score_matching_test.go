@@ -9,45 +9,49 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
-// scoreScenario feeds turns and scores to a TurnAssembler, and records the events of the scores.
+// scoreScenario feeds turns and scores to a Assembler, and records the events of the scores.
 type scoreScenario struct {
 	*testing.T
-	chats  *TurnAssembler
+	chats  *turns.Assembler
 	now    time.Time
-	path   Path // path of the requests with scores
+	path   span.Path // path of the requests with scores
 	seen   map[string]bool
 	events []string
 }
 
 func newScoreScenario(t *testing.T) *scoreScenario {
 	t.Helper()
-	return &scoreScenario{T: t, chats: NewTurnAssembler(), now: time.Unix(1_800_000_000, 0), seen: map[string]bool{}}
+	return &scoreScenario{T: t, chats: turns.NewAssembler(), now: time.Unix(1_800_000_000, 0), seen: map[string]bool{}}
 }
 
 // turn sends a turn of the conversation "c". Its trace ID and span ID end with the given digits.
-func (s *scoreScenario) turn(bot string, trace, span int) {
-	var resource attributes
-	resource.add("service.name", bot)
-	root := newResource(resource).newSpan("app")
-	root.id, root.start, root.end = fmt.Sprintf("%032d/%016d", trace, span), uint64(s.now.UnixNano())-1e9, uint64(s.now.UnixNano())
-	root.attrs.add("gen_ai.conversation.id", "c")
-	s.chats.Add(repack(s, []*Span{root}), Path{}, s.now.UnixNano())
+func (s *scoreScenario) turn(bot string, trace, id int) {
+	end := s.now.UnixNano()
+	request := fmt.Appendf(nil, `{"resourceSpans": [{"resource": {%s}, "scopeSpans": [{"scope": {"name": "app"}, "spans": [{
+		"traceId": "%032d", "spanId": "%016d", "startTimeUnixNano": "%d", "endTimeUnixNano": "%d", %s}]}]}]}`,
+		spantest.JSONAttributes("service.name", bot), trace, id, end-1e9, end, spantest.JSONAttributes("gen_ai.conversation.id", "c"))
+	spans, err := span.ReadAll(request, true)
+	require.NoError(s, err)
+	s.chats.Add(repack(s, spans), span.Path{}, end)
 }
 
 // score sends a score. The placeholders T1 and T2 stand for trace IDs.
 func (s *scoreScenario) score(fields string) {
 	fields = strings.NewReplacer("T1", fmt.Sprintf("%032d", 1), "T2", fmt.Sprintf("%032d", 2)).Replace(fields)
-	score, err := DecodeScore([]byte("{"+fields+"}"), s.now)
+	score, err := span.DecodeScore([]byte("{"+fields+"}"), s.now)
 	require.NoError(s, err)
 	s.send(score.Span)
 }
 
-func (s *scoreScenario) withdraw(id string) { s.send(ScoreDeletion(id, s.now)) }
+func (s *scoreScenario) withdraw(id string) { s.send(span.ScoreDeletion(id, s.now)) }
 
-func (s *scoreScenario) send(span *Span) {
-	s.chats.Add(repack(s, []*Span{span}), s.path, s.now.UnixNano())
+func (s *scoreScenario) send(decoded *span.Span) {
+	s.chats.Add(repack(s, []*span.Span{decoded}), s.path, s.now.UnixNano())
 	s.pass(time.Second)
 }
 
@@ -71,7 +75,7 @@ func (s *scoreScenario) pass(d time.Duration) {
 	}
 	s.now = s.now.Add(d)
 	for at, ok := s.chats.NextDeadline(); ok && at <= s.now.UnixNano(); at, ok = s.chats.NextDeadline() {
-		translator.TranslateCompleted(s.chats.Complete(at, HandoverToolMatcher(nil)), &Memory{})
+		translator.TranslateCompleted(s.chats.Complete(at, turns.HandoverToolMatcher(nil)), &Memory{})
 	}
 }
 
@@ -167,20 +171,25 @@ func TestScoresFindTheirTurns(t *testing.T) {
 	}
 }
 
-func TestMemoryForScoresIsLimited(t *testing.T) {
-	s := newScoreScenario(t)
-	s.turn("shop", 1, 1)
-	s.pass(time.Minute)
-	var spans []*Span
-	for i := range maxWithdrawableVotes + 1 {
-		for _, target := range []string{fmt.Sprintf(`"traceId": "%032d"`, 1), `"sessionId": "unknown"`} {
-			score, err := DecodeScore(fmt.Appendf(nil, `{"id": "%d", %s, "name": "thumbs", "value": 1}`, i, target), s.now)
-			require.NoError(t, err)
-			spans = append(spans, score.Span)
+// FuzzDecodeScore checks that every accepted score produces one valid event, or is rejected once for its value.
+func FuzzDecodeScore(f *testing.F) {
+	f.Add([]byte(`{"id": "s", "traceId": "d53f67364f873e786c175204b179509f", "name": "user-feedback", "value": 1.0, "dataType": "BOOLEAN"}`))
+	f.Add([]byte(`{"sessionId": "c", "name": "csat", "value": 3.5, "timestamp": "9999-01-01T00:00:00Z", "environment": "test"}`))
+	f.Add([]byte(`{"traceId": "a/b", "observationId": "?", "name": "tone", "value": "formal", "timestamp": "0001-01-01T00:00:00Z"}`))
+	f.Fuzz(func(t *testing.T, text []byte) {
+		s := newScoreScenario(t)
+		score, err := span.DecodeScore(text, s.now)
+		if err != nil {
+			require.ErrorAs(t, err, new(span.ScoreError))
+			return
 		}
-	}
-	s.chats.Add(spans, Path{}, s.now.UnixNano())
-	s.chats.Complete(s.now.UnixNano(), HandoverToolMatcher(nil))
-	require.Equal(t, 2*maxPendingVotes, s.chats.Waiting())
-	require.Len(t, s.chats.votes.scores.withdrawable, maxWithdrawableVotes)
+		s.path.Bot = "shop"
+		s.turn("shop", 1, 1)
+		s.send(score.Span)
+		s.pass(time.Hour)
+		require.Len(t, s.events, 1)
+		if s.events[0] != "rejected for data.score" {
+			require.NotContains(t, s.events[0], "rejected")
+		}
+	})
 }

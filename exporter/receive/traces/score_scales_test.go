@@ -11,17 +11,20 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 const (
-	scoreValue = evaluationPrefix + ".score.value"
-	scoreLabel = evaluationPrefix + ".score.label"
+	scoreValue = "gen_ai.evaluation.score.value"
+	scoreLabel = "gen_ai.evaluation.score.label"
 )
 
 // judgments sends requests either directly or through the span stream, and records the results of their evaluations.
 type judgments struct {
 	*testing.T
-	chats  *TurnAssembler // nil if the requests are translated directly
+	chats  *turns.Assembler // nil if the requests are translated directly
 	memory Memory
 	now    int64
 	ids    int
@@ -48,12 +51,12 @@ func (j *judgments) send(bot, scope string, list ...attrMap) (results []string) 
 		Reject: func(_ *Step, why *event.Reject, _ string) { results = append(results, why.Reason.String()) },
 	}
 	if j.chats == nil {
-		translator.Translate(spans, &j.memory, alreadyStored)
+		translator.Translate(spans, &j.memory, dedup.AlreadyStored)
 	} else {
-		j.chats.Add(repack(j, spans), Path{}, j.now)
+		j.chats.Add(repack(j, spans), span.Path{}, j.now)
 		j.now += int64(time.Minute)
 		for at, ok := j.chats.NextDeadline(); ok && at <= j.now; at, ok = j.chats.NextDeadline() {
-			translator.TranslateCompleted(j.chats.Complete(at, HandoverToolMatcher(nil)), &j.memory)
+			translator.TranslateCompleted(j.chats.Complete(at, turns.HandoverToolMatcher(nil)), &j.memory)
 		}
 	}
 	slices.Sort(results)
@@ -63,11 +66,11 @@ func (j *judgments) send(bot, scope string, list ...attrMap) (results []string) 
 func onBothPaths(t *testing.T, test func(j *judgments)) {
 	t.Helper()
 	t.Run("direct", func(t *testing.T) { test(&judgments{T: t}) })
-	t.Run("span stream", func(t *testing.T) { test(&judgments{T: t, chats: NewTurnAssembler()}) })
+	t.Run("span stream", func(t *testing.T) { test(&judgments{T: t, chats: turns.NewAssembler()}) })
 }
 
 func judged(name string, value any, more attrMap) attrMap {
-	attrs := attrMap{evaluationPrefix + ".name": name, scoreValue: value}
+	attrs := attrMap{"gen_ai.evaluation.name": name, scoreValue: value}
 	maps.Copy(attrs, more)
 	return attrs
 }
@@ -134,9 +137,9 @@ func TestRatingsScaleFollowsItsValues(t *testing.T) {
 		{"star_rating", "1 5", "*1 *5"},
 	} {
 		t.Run(c.name+" "+c.values, func(t *testing.T) {
-			j := &judgments{T: t, chats: NewTurnAssembler()}
+			j := &judgments{T: t, chats: turns.NewAssembler()}
 			j.send("shop", "app", answer("c", "r"))
-			require.Equal(t, c.want, j.sendEach(c.name, c.values, attrMap{"about": "c/1", evaluationAnnotator: humanAnnotator}))
+			require.Equal(t, c.want, j.sendEach(c.name, c.values, attrMap{"about": "c/1", "gen_ai.evaluation.annotator_kind": "HUMAN"}))
 		})
 	}
 }
@@ -158,30 +161,10 @@ func TestScaleIsDecidedForEachBotAndName(t *testing.T) {
 		require.Equal(j, "0.75 0", j.sendEach("tone", "4 1", nil))
 		require.Equal(j, []string{"score=1"}, j.send("bank", "app", judged("tone", 1, nil)))
 		require.Equal(j, "1", j.sendEach("truth", "1", nil))
-		require.Equal(j, "1", j.sendEach("tone", "1", attrMap{scoreMax: 1}), "a declared range takes precedence")
+		require.Equal(j, "1", j.sendEach("tone", "1", attrMap{"gen_ai.evaluation.score.max": 1}), "a declared range takes precedence")
 		require.Equal(j, []string{"score=0", "score=0"},
-			j.send("shop", "app", judged("style", 1, nil), judged("style", 1, attrMap{scoreMin: 1, scoreMax: 5})))
+			j.send("shop", "app", judged("style", 1, nil), judged("style", 1, attrMap{"gen_ai.evaluation.score.min": 1, "gen_ai.evaluation.score.max": 5})))
 	})
-}
-
-func TestGuessedScalesAreReported(t *testing.T) {
-	var scales scoreScales
-	isKnown := func(e evaluation) bool {
-		e.hasValue, e.byUser = true, true
-		step := &classifiedStep{Span: &Span{}, evaluations: []evaluation{e}}
-		scales.decide([]*classifiedStep{step})
-		return maps.Collect(step.Scores())[e.name]
-	}
-	require.True(t, isKnown(evaluation{name: "thumbs", value: 1}))
-	require.False(t, isKnown(evaluation{name: "thumbs", value: -1}))
-	for range warnedScores - 1 {
-		require.False(t, isKnown(evaluation{name: "thumbs", value: 1}))
-	}
-	require.True(t, isKnown(evaluation{name: "thumbs", value: 1}), "one stray score does not warn forever")
-	require.False(t, isKnown(evaluation{name: "rating", value: 4}))
-	require.True(t, isKnown(evaluation{name: "rating", value: 4, hasRange: true, minimum: 1, maximum: 5}))
-	require.False(t, isKnown(evaluation{name: "rating", value: 1}))
-	require.True(t, isKnown(evaluation{name: "csat", value: 4, namedAsStars: true}))
 }
 
 func TestDroppedScoreDoesNotAffectOtherEvaluationsOfItsSpan(t *testing.T) {
@@ -193,7 +176,7 @@ func TestDroppedScoreDoesNotAffectOtherEvaluationsOfItsSpan(t *testing.T) {
 
 // answer returns the attributes of an LLM call that forms a turn.
 func answer(chat, response string) attrMap {
-	return attrMap{"gen_ai.operation.name": "chat", "gen_ai.conversation.id": chat, responseIDAttribute: response, "trace": chat}
+	return attrMap{"gen_ai.operation.name": "chat", "gen_ai.conversation.id": chat, "gen_ai.response.id": response, "trace": chat}
 }
 
 func TestVotesOfAllConventionsFindTheirScale(t *testing.T) {
@@ -201,13 +184,13 @@ func TestVotesOfAllConventionsFindTheirScale(t *testing.T) {
 		scope, rangeOf string
 		vote           func(value int) attrMap
 	}{
-		{"app", evaluationPrefix, func(v int) attrMap { return judged("user_feedback", v, nil) }},
+		{"app", "gen_ai.evaluation", func(v int) attrMap { return judged("user_feedback", v, nil) }},
 		{"app", "annotation", func(v int) attrMap {
 			return attrMap{"annotation.name": "quality", "annotation.annotator_kind": "HUMAN", "annotation.score": v}
 		}},
-		{logfireFeedback, evaluationPrefix, func(v int) attrMap { return attrMap{logfireFeedbackName: "quality", "quality": v} }},
+		{"logfire.feedback", "gen_ai.evaluation", func(v int) attrMap { return attrMap{"logfire.feedback.name": "quality", "quality": v} }},
 	} {
-		j := &judgments{T: t, chats: NewTurnAssembler()}
+		j := &judgments{T: t, chats: turns.NewAssembler()}
 		j.send("shop", "app", answer("c", "r"))
 		worst, good := c.vote(1), c.vote(4)
 		worst["about"], good["about"] = "c/1", "c/1"
@@ -239,30 +222,21 @@ func TestLangfuseScoresHaveTheScaleOfTheirTurnsBot(t *testing.T) {
 	}
 }
 
-func TestScoreNamesAreBounded(t *testing.T) {
-	var scales scoreScales
-	for i := range 2 * maxScoreNames {
-		scales.historyOf(scoreName{name: textHash(i)})
-	}
-	require.Len(t, scales.histories, maxScoreNames)
-	require.Contains(t, scales.histories, scoreName{name: 2*maxScoreNames - 1})
-}
-
 func TestFailedEvaluationsAreSkipped(t *testing.T) {
-	failed := attrMap{evaluationPrefix + ".name": "relevance", errorTypeAttribute: "timeout"}
-	record := attrMap{"name": evaluationEvent, "begins": 0}
+	failed := attrMap{"gen_ai.evaluation.name": "relevance", "error.type": "timeout"}
+	record := attrMap{"name": "gen_ai.evaluation.result", "begins": 0}
 	maps.Copy(record, failed)
 	onBothPaths(t, func(j *judgments) {
 		require.Equal(j, []string{"score=0.5"}, j.send("shop", "app", failed, record, attrMap{"event": failed}, judged("relevance", 0.5, nil)))
-		require.Equal(j, []string{"missing_field"}, j.send("shop", "app", attrMap{evaluationPrefix + ".name": "relevance"}))
+		require.Equal(j, []string{"missing_field"}, j.send("shop", "app", attrMap{"gen_ai.evaluation.name": "relevance"}))
 	})
 }
 
 func TestEvaluationsFindTheirTurnByResponseID(t *testing.T) {
 	down := func(response string) attrMap {
-		return judged("user_feedback", 0, attrMap{responseIDAttribute: response})
+		return judged("user_feedback", 0, attrMap{"gen_ai.response.id": response})
 	}
-	j := &judgments{T: t, chats: NewTurnAssembler()}
+	j := &judgments{T: t, chats: turns.NewAssembler()}
 	require.Empty(t, j.send("shop", "app", down("r1")))
 	require.Equal(t, []string{"chat=c rating=negative"}, j.send("shop", "app", answer("c", "r1")), "the vote came first")
 	j.send("bank", "app", answer("b", "r1"))
@@ -270,8 +244,8 @@ func TestEvaluationsFindTheirTurnByResponseID(t *testing.T) {
 	j.now += int64(20 * time.Hour)
 	require.Equal(t, []string{"chat=c rating=negative"}, j.send("shop", "app", attrMap{"event": down("r1")}))
 	require.Equal(t, []string{"chat=d rating=negative"}, j.send("feedback-api", "app", down("r2")))
-	require.Equal(t, []string{"chat=d score=1"}, j.send("shop", "app", judged("tone", 1, attrMap{responseIDAttribute: "r2"})))
-	j.now += int64(voteWindow)
-	j.send("shop", "app", attrMap{})
-	require.Empty(t, j.chats.responses, "responses must expire with their turns")
+	require.Equal(t, []string{"chat=d score=1"}, j.send("shop", "app", judged("tone", 1, attrMap{"gen_ai.response.id": "r2"})))
+	j.now += int64(turns.VoteWindow)
+	j.chats.Complete(j.now, turns.HandoverToolMatcher(nil))
+	require.True(t, j.chats.IsEmpty(), "responses must expire with their turns")
 }

@@ -10,6 +10,10 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 func inSegment(name any, attrs attrMap) attrMap {
@@ -28,15 +32,15 @@ func segmentsOf(t *testing.T, chats bool, resource attrMap, requests ...[]testSp
 		Emit:   func(_ *Step, e *event.Event, _ []byte) { found = append(found, e.Kind.String()+"="+e.Segment) },
 		Reject: func(_ *Step, _ *event.Reject, why string) { t.Error(why) },
 	}
-	assembler, memory := NewTurnAssembler(), &Memory{}
+	assembler, memory := turns.NewAssembler(), &Memory{}
 	for i, request := range requests {
 		spans, now := (&pipeline{}).spans(resource, request...), int64(i)*int64(time.Minute)
 		if !chats {
-			translator.Translate(spans, memory, alreadyStored)
+			translator.Translate(spans, memory, dedup.AlreadyStored)
 			continue
 		}
-		assembler.Add(repack(t, spans), Path{}, now)
-		translator.TranslateCompleted(assembler.Complete(now+int64(2*GracePeriod), HandoverToolMatcher(nil)), memory)
+		assembler.Add(repack(t, spans), span.Path{}, now)
+		translator.TranslateCompleted(assembler.Complete(now+int64(2*turns.GracePeriod), turns.HandoverToolMatcher(nil)), memory)
 	}
 	return strings.Join(found, " ")
 }
@@ -105,16 +109,16 @@ func TestAllEventsOfATurnGetTheSegment(t *testing.T) {
 
 // After a restart, the receiver replays the stored spans without translating them.
 func TestReplayedTurnsKeepTheirSegment(t *testing.T) {
-	chats := NewTurnAssembler()
+	chats := turns.NewAssembler()
 	turn := testSpan{"s/1", 0, 9, inSegment("acme", attrMap{"gen_ai.conversation.id": "c"})}
-	chats.Add(repack(t, (&pipeline{}).spans(shop, turn)), Path{}, 0)
-	completed := chats.Complete(int64(GracePeriod), HandoverToolMatcher(nil))
-	completed.Remember(&Deduplicator{})
-	require.Equal(t, "acme", completed.exchanges[0].eventSegment())
+	chats.Add(repack(t, (&pipeline{}).spans(shop, turn)), span.Path{}, 0)
+	completed := chats.Complete(int64(turns.GracePeriod), turns.HandoverToolMatcher(nil))
+	completed.Deduplicate(&dedup.Deduplicator{})
+	require.Equal(t, "acme", completed.Exchanges[0].EventSegment())
 }
 
 func TestOwnSegmentAttributeSurvivesStorage(t *testing.T) {
-	d := NewDecoder(AttributeNames{Segment: []string{"app.tenant", "metadata.plan"}})
+	d := span.NewDecoder(span.AttributeNames{Segment: []string{"app.tenant", "metadata.plan"}})
 	for name, c := range map[string]struct {
 		resource string
 		attrs    []string
@@ -122,15 +126,17 @@ func TestOwnSegmentAttributeSurvivesStorage(t *testing.T) {
 	}{
 		"span":                      {"", []string{"bot.segment", "x", "app.tenant", "acme"}, [2]string{"acme", "app.tenant"}},
 		"member of JSON":            {"", []string{"metadata", `{"plan": 7}`}, [2]string{"7", "metadata.plan"}},
-		"resource over bot.segment": {jsonAttributes("app.tenant", "acme"), []string{"bot.segment", "x"}, [2]string{"acme", "app.tenant"}},
+		"resource over bot.segment": {spantest.JSONAttributes("app.tenant", "acme"), []string{"bot.segment", "x"}, [2]string{"acme", "app.tenant"}},
 		"absent":                    {"", []string{"bot.segment", "x"}, [2]string{"x", "bot.segment"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			spans := repack(t, []*Span{decodeOne(t, d, c.resource, append(c.attrs, "gen_ai.operation.name", "chat")...)})
+			request := spantest.JSONRequest(c.resource, "app", spantest.JSONAttributes(append(c.attrs, "gen_ai.operation.name", "chat")...))
+			var spans []*span.Span
+			require.NoError(t, d.ReadSaved(request, func(decoded []*span.Span) { spans = repack(t, decoded) }))
 			value, attribute := spans[0].Segment()
 			require.Equal(t, c.want, [2]string{value, attribute})
 			var r pipeline
-			r.translator().Translate(spans, &r.memory, alreadyStored)
+			r.translator().Translate(spans, &r.memory, dedup.AlreadyStored)
 			require.Contains(t, string(r.payloads[0]), `"segment":"`+c.want[0]+`"`)
 		})
 	}
@@ -147,15 +153,4 @@ func TestSegmentChangesNothingElseInTheEvents(t *testing.T) {
 		with[i] = strings.Replace(with[i], `,"segment":"acme"`, "", 1)
 	}
 	require.Equal(t, events(conversation), with)
-}
-
-func TestSegmentMemoryIsBounded(t *testing.T) {
-	var m segmentMemory
-	name := newSegmentName("acme")
-	for id := range digest(3 * maxRemembered) {
-		m.put(id+1, name)
-	}
-	require.Equal(t, 2*maxRemembered, len(m.current)+len(m.previous))
-	require.Equal(t, name, m.get(maxRemembered+1))
-	require.Zero(t, m.get(maxRemembered))
 }

@@ -4,17 +4,20 @@ import (
 	"cmp"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // Step is a span together with the results of all stages.
 type Step struct {
-	*mergedStep
-	assembled *chatStep // nil unless the span's service has opted in to chat metrics
-	turn      *turn     // nil if the span belongs to no turn
+	*dedup.Step
+	assembled *turns.Step // nil unless the span's service has opted in to chat metrics
+	turn      *turns.Turn // nil if the span belongs to no turn
 }
 
-func assembledStep(s *chatStep) *Step {
-	return &Step{mergedStep: s.deduplicated(), assembled: s, turn: s.turn}
+func assembledStep(s *turns.Step) *Step {
+	return &Step{Step: s.Deduplicated(), assembled: s, turn: s.Turn()}
 }
 
 // InChats reports whether the span's service has opted in to chat metrics.
@@ -24,18 +27,18 @@ func (s *Step) InChats() bool { return s.assembled != nil }
 func (s *Step) InTurn() bool { return s.turn != nil }
 
 // InLateTurn reports whether the step belongs to a turn that was counted only after it had given up waiting for a parent span.
-func (s *Step) InLateTurn() bool { return s.InTurn() && s.turn.isLate() }
+func (s *Step) InLateTurn() bool { return s.InTurn() && s.turn.IsLate() }
 
 // IsStrayHandover reports whether the step is a call to a handover tool that belongs to no turn, so
 // that no handover request is counted for it.
-func (s *Step) IsStrayHandover() bool { return s.InChats() && s.assembled.strayHandover }
+func (s *Step) IsStrayHandover() bool { return s.InChats() && s.assembled.IsStrayHandover() }
 
 // IsCall reports whether the step is an LLM call or an agent run that may include LLM calls without
 // spans.
-func (s *Step) IsCall() bool { return s.kind == event.LLMCalled || mayHaveOwnCalls(s) }
+func (s *Step) IsCall() bool { return s.Kind() == event.LLMCalled || span.MayHaveOwnCalls(s) }
 
 // PricingDetails returns the pricing details of an LLM call.
-func (s *Step) PricingDetails() PricingDetails { return pricingOf(s) }
+func (s *Step) PricingDetails() span.PricingDetails { return span.PricingOf(s) }
 
 // User returns the user of the step's turn, or the chat ID if the user is unknown. It returns "" if
 // the step is not in a turn.
@@ -43,34 +46,34 @@ func (s *Step) User() string {
 	if !s.InTurn() {
 		return ""
 	}
-	return s.turn.userID()
+	return s.turn.UserID()
 }
 
-// chatID returns the chat of the step's events, or "".
+// ChatID returns the chat of the step's events, or "".
 func (s *Step) chatID() string {
 	switch {
 	case s.InTurn():
-		return s.turn.chatID()
+		return s.turn.ChatID()
 	case s.InChats():
-		return shortenID(cmp.Or(s.text(chat), s.assembled.nearestChat, s.inherited(chat)))
+		return span.ShortenID(cmp.Or(s.Text(span.Chat), s.assembled.NearestChat(), s.Inherited(span.Chat)))
 	}
-	return shortenID(s.inherited(chat))
+	return span.ShortenID(s.Inherited(span.Chat))
 }
 
 // environment returns the environment of the step's events, or "". A score belongs to the environment of its turn.
 func (s *Step) environment() string {
 	if s.InTurn() && s.IsScore() {
-		return cmp.Or(s.turn.source().environment, environmentOf(s))
+		return cmp.Or(s.turn.Origin().Environment, span.EnvironmentOf(s))
 	}
-	return environmentOf(s)
+	return span.EnvironmentOf(s)
 }
 
-// eventSegment returns the segment of the step's events, or "". The sources are, in order of precedence, the span
+// EventSegment returns the segment of the step's events, or "". The sources are, in order of precedence, the span
 // itself, its nearest ancestor with a segment, its turn, and its resource.
 func (s *Step) eventSegment() string {
-	name := s.segment.String()
+	name := s.NearestSegment().String()
 	if name == "" && s.InTurn() {
-		name = s.turn.eventSegment()
+		name = s.turn.EventSegment()
 	}
-	return cmp.Or(name, s.resourceSegment())
+	return cmp.Or(name, s.ResourceSegment())
 }

@@ -1,21 +1,20 @@
 package traces
 
 import (
-	"fmt"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
 )
 
 // tokensOf returns the token counts in the event of a span that has passed through the span stream.
 func tokensOf(t *testing.T, attrs attrMap) string {
 	t.Helper()
 	var r pipeline
-	r.translator().Translate(repack(t, r.spans(shop, testSpan{"s/1", 0, 9, attrs})), &r.memory, alreadyStored)
+	r.translator().Translate(repack(t, r.spans(shop, testSpan{"s/1", 0, 9, attrs})), &r.memory, dedup.AlreadyStored)
 	require.Len(t, r.events, 1)
 	counts := regexp.MustCompile(`\w+_tokens=[1-9]\d*`).FindAllString(r.events[0], -1)
 	return strings.ReplaceAll(strings.Join(counts, " "), "_tokens", "")
@@ -78,7 +77,7 @@ func TestLangSmithDetailsAreReadForEveryTierAndCacheLifetime(t *testing.T) {
 		`{"input_token_details":{"cache_creation":0,"ephemeral_5m_input_tokens":300}}`:   "cache_write=300 input=1000 output=200",
 		`{"input_token_details":{"cache_creation":300,"ephemeral_5m_input_tokens":300}}`: "cache_write=300 input=1000 output=200",
 	} {
-		require.Equal(t, want, tokensOf(t, call.with("langsmith.metadata.usage_metadata", usage)), usage)
+		require.Equal(t, want, tokensOf(t, call.With("langsmith.metadata.usage_metadata", usage)), usage)
 	}
 }
 
@@ -88,21 +87,4 @@ func TestTotalRevealsTokensThatTheCountsLeaveOut(t *testing.T) {
 		"gen_ai.operation.name": "chat", "gen_ai.usage.input_tokens": 60, "gen_ai.usage.output_tokens": 20, "gen_ai.usage.total_tokens": 125,
 		"gen_ai.usage.cache_read.input_tokens": 40, "gen_ai.usage.reasoning_tokens": 5,
 	}))
-}
-
-// FuzzBreakdown checks that no detail raises the sum above the total, except for cached tokens.
-func FuzzBreakdown(f *testing.F) {
-	f.Add("input_priority", "output_audio", uint16(1000), uint16(200), uint16(0), uint16(600), uint16(150))
-	f.Add("input_flex", "output_flex", uint16(10), uint16(2), uint16(1), uint16(600), uint16(150))
-	f.Add("input_cache_read", "reasoning", uint16(10), uint16(2), uint16(3), uint16(600), uint16(150))
-	f.Fuzz(func(t *testing.T, first, second string, in, out, rest, m, n uint16) {
-		defer watchdog.Watch(first, second)()
-		var b breakdown
-		b.addAll("", fmt.Sprintf(`{%q:%d,%q:%d,"input":%d,"output":%d}`, first, m, second, n, in, out))
-		b.total = b.input.base + b.output.base + float64(rest) + 1
-		gotIn, gotOut := b.sums()
-		require.GreaterOrEqual(t, gotIn, b.input.base)
-		require.GreaterOrEqual(t, gotOut, b.output.base)
-		require.LessOrEqual(t, gotIn+gotOut, b.total+b.cacheRead.value()+b.cacheWrite.value())
-	})
 }

@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
 )
 
 func TestTokensAreReadFromSpanEventsIfTheCallHasNone(t *testing.T) {
@@ -16,17 +18,17 @@ func TestTokensAreReadFromSpanEventsIfTheCallHasNone(t *testing.T) {
 		want  string
 	}{
 		"one event":          {call, "input_tokens=100 output_tokens=5"},
-		"running total":      {call.with("second event", attrMap{in: 100, out: 20}), "input_tokens=100 output_tokens=20"},
-		"input only at once": {call.with("second event", attrMap{in: 0, out: 20}), "input_tokens=100 output_tokens=20"},
-		"zeros on the span":  {call.with(in, 0, out, 0), "input_tokens=100 output_tokens=5"},
-		"tokens on the span": {call.with(in, 7), "input_tokens=7"},
-		"no operation":       {call.with("gen_ai.operation.name", ""), "input_tokens=100 output_tokens=5"},
-		"agent run":          {call.with("gen_ai.operation.name", "invoke_agent", "gen_ai.agent.name", "clerk"), ""},
-		"evaluation":         {call.with("event", attrMap{in: 9, "gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": 1}), ""},
+		"running total":      {call.With("second event", attrMap{in: 100, out: 20}), "input_tokens=100 output_tokens=20"},
+		"input only at once": {call.With("second event", attrMap{in: 0, out: 20}), "input_tokens=100 output_tokens=20"},
+		"zeros on the span":  {call.With(in, 0, out, 0), "input_tokens=100 output_tokens=5"},
+		"tokens on the span": {call.With(in, 7), "input_tokens=7"},
+		"no operation":       {call.With("gen_ai.operation.name", ""), "input_tokens=100 output_tokens=5"},
+		"agent run":          {call.With("gen_ai.operation.name", "invoke_agent", "gen_ai.agent.name", "clerk"), ""},
+		"evaluation":         {call.With("event", attrMap{in: 9, "gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": 1}), ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			var r pipeline
-			r.translator().Translate(repack(t, r.spans(shop, testSpan{"s/1", 0, 9, c.attrs})), &r.memory, alreadyStored)
+			r.translator().Translate(repack(t, r.spans(shop, testSpan{"s/1", 0, 9, c.attrs})), &r.memory, dedup.AlreadyStored)
 			require.NotEmpty(t, r.events)
 			require.Equal(t, c.want, strings.Join(regexp.MustCompile(`\w+_tokens=\d+`).FindAllString(strings.Join(r.events, " "), -1), " "))
 		})

@@ -6,11 +6,13 @@ import (
 	"strconv"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // TranslateCompleted converts completed turns and their spans into events, and emits the events in
 // chronological order.
-func (t *Translator) TranslateCompleted(w *Completed, memory *Memory) []*Step {
+func (t *Translator) TranslateCompleted(w *turns.Completed, memory *Memory) []*Step {
 	type pendingEvent struct {
 		step      *Step
 		event     event.Event
@@ -29,44 +31,44 @@ func (t *Translator) TranslateCompleted(w *Completed, memory *Memory) []*Step {
 	sorted := Translator{Config: t.Config, Reject: t.Reject, decoder: t.decoder, Emit: func(s *Step, e *event.Event, payload []byte) {
 		all = append(all, &pendingEvent{s, *e, payload, turnStart, rank})
 	}}
-	w.Remember(&memory.Deduplicator)
-	steps := make([]*Step, 0, len(w.steps))
-	for _, assembled := range w.steps {
+	w.Deduplicate(&memory.Deduplicator)
+	steps := make([]*Step, 0, len(w.Steps))
+	for _, assembled := range w.Steps {
 		s := assembledStep(assembled)
 		steps = append(steps, s)
 		turnStart = s.turnStart()
 		sorted.write(s)
-		for i, tool := range assembled.ranTools {
-			sorted.writeStepEvent(s, event.ToolCalled, "/tool/"+strconv.Itoa(i), s.start, eventData{tool: tool, agent: s.actingAgent()})
+		for i, tool := range assembled.RanTools() {
+			sorted.writeStepEvent(s, event.ToolCalled, "/tool/"+strconv.Itoa(i), s.Start(), eventData{tool: tool, agent: s.actingAgent()})
 		}
 	}
-	for _, h := range w.handovers {
+	for _, h := range w.Handovers {
 		// Report the handover as a support ticket, because traces never show whether a human agent
 		// joined the chat.
-		turnStart = h.turn.start
-		sorted.writeTurnEvent(h.turn, h.step, event.HandoverRequested, h.turn.id+"/human", h.at, eventData{via: event.ViaTicket.String()})
+		turnStart = h.Turn.Start()
+		sorted.writeTurnEvent(h.Turn, h.Step, event.HandoverRequested, h.Turn.ID()+"/human", h.At, eventData{via: event.ViaTicket.String()})
 	}
 	rank = 3
-	for _, v := range w.votes {
-		if turnStart = assembledStep(v.step).turnStart(); v.turn != nil {
-			turnStart = v.turn.start
+	for _, v := range w.Votes {
+		if turnStart = assembledStep(v.Step).turnStart(); v.Turn != nil {
+			turnStart = v.Turn.Start()
 		}
 		sorted.writeVote(v)
 	}
-	for _, e := range w.exchanges {
-		who := eventData{user: e.userID(), language: TruncateName(e.language)}
-		if turnStart = e.start; e.voice {
+	for _, e := range w.Exchanges {
+		who := eventData{user: e.UserID(), language: span.TruncateName(e.Language)}
+		if turnStart = e.Start(); e.IsVoice() {
 			who.input = event.InputVoice.String()
 		}
-		if rank = 0; e.asked {
-			sorted.writeTurnEvent(e.turn, e.step, event.MessageUser, e.id+"/user", e.askedAt, who)
+		if rank = 0; e.Asked {
+			sorted.writeTurnEvent(e.Turn, e.Step, event.MessageUser, e.ID()+"/user", e.AskedAt, who)
 		}
-		if rank = 2; e.answered {
-			answer := eventData{message: e.id}
-			if e.agent != nil {
-				answer.agent = assembledStep(e.agent).actingAgent()
+		if rank = 2; e.Answered {
+			answer := eventData{message: e.ID()}
+			if e.Agent != nil {
+				answer.agent = assembledStep(e.Agent).actingAgent()
 			}
-			sorted.writeTurnEvent(e.turn, e.step, event.MessageBot, e.id+"/bot", e.answeredAt, answer)
+			sorted.writeTurnEvent(e.Turn, e.Step, event.MessageBot, e.ID()+"/bot", e.AnsweredAt, answer)
 		}
 	}
 	slices.SortStableFunc(all, func(a, b *pendingEvent) int {
@@ -75,7 +77,7 @@ func (t *Translator) TranslateCompleted(w *Completed, memory *Memory) []*Step {
 	for _, p := range all {
 		t.Emit(p.step, &p.event, p.payload)
 	}
-	for _, score := range w.scores() {
+	for _, score := range w.Scores() {
 		steps = append(steps, assembledStep(score))
 	}
 	return steps
@@ -86,36 +88,36 @@ func (t *Translator) TranslateCompleted(w *Completed, memory *Memory) []*Step {
 // the next turn's user message.
 func (s *Step) turnStart() uint64 {
 	if s.turn == nil {
-		return s.start
+		return s.Start()
 	}
-	return s.turn.start
+	return s.turn.Start()
 }
 
 // writeTurnEvent emits an event about a turn, and attributes it to the step s.
-func (t *Translator) writeTurnEvent(of *turn, s *chatStep, kind event.Kind, id string, at uint64, d eventData) {
-	from := of.source()
-	d.bot, d.env, d.channel, d.chat = from.bot, from.environment, from.channel, of.chatID()
-	d.version, d.segment = from.version, cmp.Or(of.eventSegment(), d.segment)
-	t.writeEvent(assembledStep(s), kind, id, of.corrected(at), d)
+func (t *Translator) writeTurnEvent(of *turns.Turn, s *turns.Step, kind event.Kind, id string, at uint64, d eventData) {
+	from := of.Origin()
+	d.bot, d.env, d.channel, d.chat = from.Bot, from.Environment, from.Channel, of.ChatID()
+	d.version, d.segment = from.Version, cmp.Or(of.EventSegment(), d.segment)
+	t.writeEvent(assembledStep(s), kind, id, of.Corrected(at), d)
 }
 
 // writeVote emits the event for a user's rating: feedback for thumbs up or down, or CSAT for a
 // score on a scale. It emits an evaluation event instead if the rated turn is unknown or the value
 // cannot be interpreted.
-func (t *Translator) writeVote(v vote) {
-	thumbs, score, scale := v.step.evaluations[v.index].rating()
+func (t *Translator) writeVote(v turns.Vote) {
+	thumbs, score, scale := v.Step.Evaluations()[v.Index].Rating()
 	switch {
-	case v.turn == nil || thumbs == 0 && score == 0:
-		t.writeEvaluation(assembledStep(v.step), v.index)
+	case v.Turn == nil || thumbs == 0 && score == 0:
+		t.writeEvaluation(assembledStep(v.Step), v.Index)
 	case score > 0:
 		t.writeVoteEvent(v, event.CSATSubmitted, eventData{surveyScore: float64(score), scale: float64(scale)})
 	default:
-		t.writeVoteEvent(v, event.FeedbackGiven, eventData{message: v.turn.id, rating: thumbs.String()})
+		t.writeVoteEvent(v, event.FeedbackGiven, eventData{message: v.Turn.ID(), rating: thumbs.String()})
 	}
 }
 
-func (t *Translator) writeVoteEvent(v vote, kind event.Kind, d eventData) {
-	d.user = v.turn.userID()
-	d.segment = v.step.deduplicated().segment.String() // used only if the rated turn has no segment
-	t.writeTurnEvent(v.turn, v.step, kind, v.step.id+"/vote", v.step.end, d)
+func (t *Translator) writeVoteEvent(v turns.Vote, kind event.Kind, d eventData) {
+	d.user = v.Turn.UserID()
+	d.segment = v.Step.Deduplicated().NearestSegment().String() // used only if the rated turn has no segment
+	t.writeTurnEvent(v.Turn, v.Step, kind, v.Step.ID()+"/vote", v.Step.End(), d)
 }

@@ -1,166 +1,19 @@
 package traces
 
 import (
-	"bytes"
 	"encoding/json"
 	"fmt"
 	"maps"
-	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	common "go.opentelemetry.io/proto/otlp/common/v1"
-	resources "go.opentelemetry.io/proto/otlp/resource/v1"
-	trace "go.opentelemetry.io/proto/otlp/trace/v1"
-	"google.golang.org/protobuf/proto"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
-
-// testSpan describes a span compactly. The span field has the form "scope/id", or
-// "scope/id<parentID" for a child span. The fields "from" and "to" are its start and end in
-// milliseconds.
-type testSpan struct {
-	span     string
-	from, to uint64
-	attrs    attrMap
-}
-
-type attrMap map[string]any
-
-const second = uint64(1_800_000_000)
-
-// proto converts the description into an OTLP span, and also returns its instrumentation scope.
-// Some keys of attrs, such as "name" and "error", set span fields instead of attributes.
-func (r testSpan) proto() (*trace.Span, string) {
-	scope, id, _ := strings.Cut(r.span, "/")
-	id, parent, _ := strings.Cut(id, "<")
-	s := &trace.Span{
-		TraceId: bytes.Repeat([]byte(" "), 16), SpanId: []byte(id), ParentSpanId: []byte(parent), Name: "x", Kind: trace.Span_SPAN_KIND_CLIENT,
-		StartTimeUnixNano: second*1e9 + r.from*1e6, EndTimeUnixNano: second*1e9 + r.to*1e6,
-	}
-	for _, name := range slices.Sorted(maps.Keys(r.attrs)) {
-		switch v := r.attrs[name]; name {
-		case "name":
-			s.Name = v.(string)
-		case "error":
-			s.Status = &trace.Status{Code: trace.Status_STATUS_CODE_ERROR}
-			s.Events = append(s.Events, &trace.Span_Event{Name: exceptionEvent, Attributes: keyValues(attrMap{"exception.type": v})})
-		case "status message":
-			s.Status = &trace.Status{Code: trace.Status_STATUS_CODE_ERROR, Message: v.(string)}
-		case "remote": // the parent is in another process
-			s.Flags = isRemote
-		case "server":
-			s.Kind = trace.Span_SPAN_KIND_SERVER
-		case "consumer":
-			s.Kind = trace.Span_SPAN_KIND_CONSUMER
-		case "went well":
-			s.Status = &trace.Status{Code: trace.Status_STATUS_CODE_OK}
-		case "begins":
-			s.StartTimeUnixNano = 0
-		case "ends":
-			s.EndTimeUnixNano = 0
-		case "trace":
-			s.TraceId = fmt.Appendf(nil, "%-16v", v)
-		case "about": // a link to another span, as TRACE/ID
-			of, id, _ := strings.Cut(v.(string), "/")
-			s.Links = append(s.Links, &trace.Span_Link{TraceId: fmt.Appendf(nil, "%-16s", of), SpanId: []byte(id)})
-		case "answer began": // time to first chunk, in milliseconds
-			at := s.StartTimeUnixNano + uint64(v.(int))*1e6
-			s.Events = append(s.Events, &trace.Span_Event{Name: firstChunkEvents[0], TimeUnixNano: at}, &trace.Span_Event{Name: firstChunkEvents[0], TimeUnixNano: 2 * at})
-		case "exception": // an exception that was caught
-			s.Events = append(s.Events, &trace.Span_Event{Name: exceptionEvent, Attributes: keyValues(attrMap{"exception.type": v})})
-		case "event", "second event":
-			s.Events = append(s.Events, &trace.Span_Event{Attributes: keyValues(v.(attrMap))})
-		default:
-			s.Attributes = append(s.Attributes, keyValues(attrMap{name: v})...)
-		}
-	}
-	return s, scope
-}
-
-func keyValues(of attrMap) (all []*common.KeyValue) {
-	for _, name := range slices.Sorted(maps.Keys(of)) {
-		v := of[name]
-		value := &common.AnyValue{Value: &common.AnyValue_StringValue{StringValue: fmt.Sprint(v)}}
-		switch v := v.(type) {
-		case int:
-			value.Value = &common.AnyValue_IntValue{IntValue: int64(v)}
-		case float64:
-			value.Value = &common.AnyValue_DoubleValue{DoubleValue: v}
-		}
-		all = append(all, &common.KeyValue{Key: name, Value: value})
-	}
-	return all
-}
-
-// pipeline translates a series of requests and collects the resulting events.
-type pipeline struct {
-	memory   Memory
-	payloads [][]byte
-	events   []string
-	rejected []string
-}
-
-// requestOf encodes spans as a protobuf request.
-func requestOf(resource attrMap, reports ...testSpan) []byte {
-	data := &trace.ResourceSpans{Resource: &resources.Resource{Attributes: keyValues(resource)}}
-	for _, one := range reports {
-		s, scope := one.proto()
-		data.ScopeSpans = append(data.ScopeSpans, &trace.ScopeSpans{Scope: &common.InstrumentationScope{Name: scope}, Spans: []*trace.Span{s}})
-	}
-	request, err := proto.Marshal(&trace.TracesData{ResourceSpans: []*trace.ResourceSpans{data}})
-	if err != nil {
-		panic(err) // the test's spans are invalid
-	}
-	return request
-}
-
-func (r *pipeline) spans(resource attrMap, reports ...testSpan) []*Span {
-	spans, err := readSpans(requestOf(resource, reports...), false)
-	if err != nil {
-		panic(err)
-	}
-	return spans
-}
-
-func readSpans(request []byte, isJSON bool) (spans []*Span, err error) {
-	err = Spans(bytes.NewReader(request), isJSON, func(s *Span) error {
-		spans = append(spans, s)
-		return nil
-	})
-	return spans, err
-}
-
-func (r *pipeline) translator() *Translator {
-	return &Translator{
-		Emit: func(s *Step, e *event.Event, payload []byte) {
-			one := formatEvent(payload)
-			if b := s.PricingDetails(); e.Kind == event.LLMCalled && b != (PricingDetails{}) {
-				one += fmt.Sprintf(" billed as {Answered:%s AudioInput:%d AudioOutput:%d}", b.ResponseModel, b.AudioInput, b.AudioOutput)
-			}
-			r.payloads, r.events = append(r.payloads, payload), append(r.events, one)
-		},
-		Reject: func(_ *Step, reject *event.Reject, why string) {
-			r.rejected = append(r.rejected, reject.Reason.String()+" "+why)
-		},
-	}
-}
-
-func (r *pipeline) send(resource attrMap, reports ...testSpan) {
-	d := NewDelivery()
-	r.translator().Translate(r.spans(resource, reports...), &r.memory, d)
-	d.stored = true
-	close(d.done)
-}
-
-// lose translates a request and then simulates a failure to store its events.
-func (r *pipeline) lose(resource attrMap, reports ...testSpan) {
-	d := NewDelivery()
-	(&pipeline{}).translator().Translate(r.spans(resource, reports...), &r.memory, d)
-	close(d.done)
-}
 
 // Each LLM call, tool call, agent run and evaluation must be counted once, whichever
 // instrumentation reports it.
@@ -255,7 +108,7 @@ func TestSpansProduceGoldenEvents(t *testing.T) {
 		{"cached tokens included only in the total", []testSpan{{"s/1", 0, 9, with(used, attrMap{"gen_ai.usage.total_tokens": 190, "gen_ai.usage.cache_read_input_tokens": 40, "gen_ai.usage.cache_write_input_tokens": 30})}}},
 		{"cached tokens within the input", []testSpan{{"s/1", 0, 9, with(used, attrMap{"gen_ai.usage.cache_read_input_tokens": 40, "gen_ai.usage.cache_write_input_tokens": 30})}}},
 		{"OpenLIT's cached tokens of Claude", []testSpan{{"openlit.instrumentation.anthropic/1", 0, 9, with(used, attrMap{"gen_ai.usage.cache_read_input_tokens": 40})}, {"openlit.instrumentation.openai/2", 10, 19, with(used, attrMap{"gen_ai.usage.cache_read_input_tokens": 40})}}},
-		{"Spring's cached tokens of Claude", []testSpan{{springBoot + "/1", 0, 9, with(used, attrMap{"gen_ai.provider.name": "anthropic", "gen_ai.usage.cache_read_input_tokens": 40})}, {springBoot + "/2", 10, 19, with(used, attrMap{"gen_ai.usage.cache_read_input_tokens": 40})}}},
+		{"Spring's cached tokens of Claude", []testSpan{{"org.springframework.boot/1", 0, 9, with(used, attrMap{"gen_ai.provider.name": "anthropic", "gen_ai.usage.cache_read_input_tokens": 40})}, {"org.springframework.boot/2", 10, 19, with(used, attrMap{"gen_ai.usage.cache_read_input_tokens": 40})}}},
 		{"Vercel's cached tokens of Claude", []testSpan{
 			{"ai/1", 0, 9, with(used, attrMap{"gen_ai.provider.name": "anthropic", "ai.operationId": "ai.generateText.doGenerate", "ai.usage.cachedInputTokens": 40})},
 			{"ai/2", 10, 19, with(used, attrMap{"gen_ai.provider.name": "amazon-bedrock", "ai.operationId": "ai.generateText.doGenerate", "ai.usage.cachedInputTokens": 40})},
@@ -263,11 +116,11 @@ func TestSpansProduceGoldenEvents(t *testing.T) {
 			{"ai/4", 30, 39, with(used, attrMap{"gen_ai.provider.name": "anthropic", "ai.operationId": "ai.generateText.doGenerate", "ai.usage.cachedInputTokens": 40, "ai.usage.inputTokenDetails.cacheReadTokens": 40})},
 		}},
 		{"Spring's sums after tools", []testSpan{
-			{springBoot + "/2<1", 1, 2, with(used, attrMap{"gen_ai.usage.cache_read_input_tokens": 40})}, {springBoot + "/3<1", 2, 3, attrMap{"spring.ai.kind": "tool_call", "spring.ai.tool.definition.name": "search"}},
-			{springBoot + "/4<1", 3, 4, with(used, attrMap{"gen_ai.usage.input_tokens": 250, "gen_ai.usage.output_tokens": 50, "gen_ai.usage.cache_read_input_tokens": 45})},
-			{springBoot + "/5<1", 4, 5, attrMap{"spring.ai.kind": "tool_call", "spring.ai.tool.definition.name": "search"}},
-			{springBoot + "/6<1", 5, 6, with(used, attrMap{"gen_ai.usage.input_tokens": 450, "gen_ai.usage.output_tokens": 90, "gen_ai.usage.cache_read_input_tokens": 30})},
-			{springBoot + "/7<1", 6, 7, with(used, attrMap{"gen_ai.usage.input_tokens": 70})},
+			{"org.springframework.boot/2<1", 1, 2, with(used, attrMap{"gen_ai.usage.cache_read_input_tokens": 40})}, {"org.springframework.boot/3<1", 2, 3, attrMap{"spring.ai.kind": "tool_call", "spring.ai.tool.definition.name": "search"}},
+			{"org.springframework.boot/4<1", 3, 4, with(used, attrMap{"gen_ai.usage.input_tokens": 250, "gen_ai.usage.output_tokens": 50, "gen_ai.usage.cache_read_input_tokens": 45})},
+			{"org.springframework.boot/5<1", 4, 5, attrMap{"spring.ai.kind": "tool_call", "spring.ai.tool.definition.name": "search"}},
+			{"org.springframework.boot/6<1", 5, 6, with(used, attrMap{"gen_ai.usage.input_tokens": 450, "gen_ai.usage.output_tokens": 90, "gen_ai.usage.cache_read_input_tokens": 30})},
+			{"org.springframework.boot/7<1", 6, 7, with(used, attrMap{"gen_ai.usage.input_tokens": 70})},
 		}},
 		{"score with its range", []testSpan{{"s/1", 0, 9, attrMap{"event": attrMap{"gen_ai.evaluation.name": "tone", "gen_ai.evaluation.score.value": "4", "gen_ai.evaluation.score.min": 1, "gen_ai.evaluation.score.max": 5}}}}},
 
@@ -378,7 +231,7 @@ func TestBotChannelAndEnvironmentPrecedence(t *testing.T) {
 			"resource deployment.environment", "resource langfuse.environment", "<nil>"},
 	} {
 		for first := range sources {
-			var path Path
+			var path span.Path
 			spans, resource := attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "m"}, attrMap{}
 			for _, source := range sources[first : len(sources)-1] {
 				place, name, _ := strings.Cut(source, " ")
@@ -388,15 +241,15 @@ func TestBotChannelAndEnvironmentPrecedence(t *testing.T) {
 				case "resource":
 					resource[name] = source + long
 				default:
-					path = Path{source + long, source + long}
+					path = span.Path{Bot: source + long, Channel: source + long}
 				}
 			}
 			var r pipeline
 			translator := r.translator()
 			translator.Path = path
-			translator.Translate(r.spans(resource, testSpan{"s/1", 0, 9, spans}), &r.memory, alreadyStored)
+			translator.Translate(r.spans(resource, testSpan{"s/1", 0, 9, spans}), &r.memory, dedup.AlreadyStored)
 			require.Empty(t, r.rejected)
-			var e decodedEvent
+			var e spantest.Event
 			require.NoError(t, json.Unmarshal(r.payloads[0], &e))
 			want := sources[first]
 			if first < len(sources)-1 {

@@ -6,28 +6,19 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
-	trace "go.opentelemetry.io/proto/otlp/trace/v1"
-	"google.golang.org/protobuf/encoding/protojson"
-	"google.golang.org/protobuf/proto"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // ownSpan returns the span that an application puts around a turn.
 func ownSpan(end uint64, attrs ...attrMap) testSpan {
-	return testSpan{"app/1", 0, end, merged(append(attrs, attrMap{"gen_ai.conversation.id": "c"})...)}
+	return testSpan{"app/1", 0, end, spantest.Merged(append(attrs, attrMap{"gen_ai.conversation.id": "c"})...)}
 }
 
 func llmSpan(id string, start, end uint64, attrs ...attrMap) testSpan {
-	return testSpan{id, start, end, merged(append(attrs, attrMap{"gen_ai.operation.name": "chat"})...)}
-}
-
-// asJSON converts a protobuf request to JSON. The IDs are in base64 instead of hex, which the decoder tolerates.
-func asJSON(t *testing.T, request []byte) []byte {
-	t.Helper()
-	var data trace.TracesData
-	require.NoError(t, proto.Unmarshal(request, &data))
-	text, err := protojson.Marshal(&data)
-	require.NoError(t, err)
-	return text
+	return testSpan{id, start, end, spantest.Merged(append(attrs, attrMap{"gen_ai.operation.name": "chat"})...)}
 }
 
 func TestStatusMessageRevealsOnlyTimeouts(t *testing.T) {
@@ -46,13 +37,13 @@ func TestStatusMessageRevealsOnlyTimeouts(t *testing.T) {
 		"quoted cancellation":    {attrMap{"event": thrown("ServerError", ""), "status message": "upstream: context canceled"}, "call ServerError"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			request := requestOf(shop, llmSpan("s/1", 0, 5000, c.attrs))
-			for isJSON, body := range map[bool][]byte{false: request, true: asJSON(t, request)} {
-				spans, err := readSpans(body, isJSON)
+			request := spantest.Request(shop, llmSpan("s/1", 0, 5000, c.attrs))
+			for isJSON, body := range map[bool][]byte{false: request, true: spantest.AsJSON(t, request)} {
+				spans, err := span.ReadAll(body, isJSON)
 				require.NoError(t, err)
-				require.NotContains(t, strings.ToLower(string(Pack(spans))), "elapsing", "the message must not be stored")
+				require.NotContains(t, strings.ToLower(string(span.Pack(spans))), "elapsing", "the message must not be stored")
 				var r pipeline
-				r.translator().Translate(repack(t, spans), &r.memory, alreadyStored)
+				r.translator().Translate(repack(t, spans), &r.memory, dedup.AlreadyStored)
 				require.Equal(t, c.want, outcomes(r.events), "JSON: %v", isJSON)
 			}
 		})
@@ -65,14 +56,14 @@ func recordedText(text string) attrMap {
 
 func TestLateStopIsNoTimeoutIfMessagesAreNotRead(t *testing.T) {
 	abort := attrMap{"error": "AbortError"}
-	request := requestOf(shop, llmSpan("s/1", 0, 30_000, abort, recordedText("Your parcel")), llmSpan("s/2", 40_000, 70_000, abort))
-	var spans []*Span
-	require.NoError(t, new(Decoder).Spans(bytes.NewReader(request), false, func(s *Span) error {
+	request := spantest.Request(shop, llmSpan("s/1", 0, 30_000, abort, recordedText("Your parcel")), llmSpan("s/2", 40_000, 70_000, abort))
+	var spans []*span.Span
+	require.NoError(t, new(span.Decoder).Spans(bytes.NewReader(request), false, func(s *span.Span) error {
 		spans = append(spans, s)
 		return nil
 	}))
 	var r pipeline
-	r.translator().Translate(spans, &r.memory, alreadyStored)
+	r.translator().Translate(spans, &r.memory, dedup.AlreadyStored)
 	require.Equal(t, []string{"<nil>", "timeout"}, r.dataOf(t, "llm.called", "error"))
 }
 
@@ -104,7 +95,7 @@ func TestCanceledTurnIsAnsweredOnlyAfterOutput(t *testing.T) {
 		"the provider hangs": {
 			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort)}, "call timeout, unanswered"},
 		"only the response's ID is recorded": {
-			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, attrMap{responseIDAttribute: "r"})}, "call ok, unanswered"},
+			[]testSpan{ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 30_000, abort, attrMap{"gen_ai.response.id": "r"})}, "call ok, unanswered"},
 		"the turn's span does not record the abort": {
 			[]testSpan{ownSpan(30_000), llmSpan("sdk/2<1", 1, 30_000, abort)}, "call timeout, unanswered"},
 		"the call's span does not record the abort": {
@@ -114,7 +105,7 @@ func TestCanceledTurnIsAnsweredOnlyAfterOutput(t *testing.T) {
 			"call ok, call timeout, unanswered"},
 		"a call within a tool hangs": {
 			[]testSpan{
-				ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 900, tokens), {"sdk/3<1", 950, 30_000, merged(tool, abort)},
+				ownSpan(30_000, abort), llmSpan("sdk/2<1", 1, 900, tokens), {"sdk/3<1", 950, 30_000, spantest.Merged(tool, abort)},
 				llmSpan("sdk/4<3", 1000, 30_000, abort),
 			},
 			"call ok, call timeout, tool ok, unanswered"},
@@ -139,7 +130,7 @@ func TestCanceledTurnIsAnsweredOnlyAfterOutput(t *testing.T) {
 			[]testSpan{ownSpan(2000), llmSpan("sdk/2<1", 1, 1900), {"app/3<1", 0, 1950, abort}}, "call ok, answered"},
 		"the user interrupts a voice agent": {
 			[]testSpan{
-				{"livekit/1", 0, 4000, attrMap{"name": agentTurn, "gen_ai.conversation.id": "c", "lk.e2e_latency": 0.8}},
+				{"livekit/1", 0, 4000, attrMap{"name": "agent_turn", "gen_ai.conversation.id": "c", "lk.e2e_latency": 0.8}},
 				llmSpan("livekit/2<1", 1, 4000, abort),
 			},
 			"call ok, answered"},
@@ -165,21 +156,21 @@ func TestOnlyTheApplicationsOKOverridesAFailedReply(t *testing.T) {
 		"agent":             {[]testSpan{ownSpan(1000, ok, agent), failedCall}, false},
 		"chain":             {[]testSpan{ownSpan(1000, ok, attrMap{"openinference.span.kind": "CHAIN"}), failedCall}, false},
 		"workflow around a failed agent": {
-			[]testSpan{ownSpan(1000, ok, workflow), {"app/2<1", 1, 950, merged(agent, failure)}}, false},
+			[]testSpan{ownSpan(1000, ok, workflow), {"app/2<1", 1, 950, spantest.Merged(agent, failure)}}, false},
 		"agent inside an own span without a status": {
-			[]testSpan{ownSpan(1000), {"agno/2<1", 1, 950, merged(agent, ok)}, llmSpan("agno/3<2", 10, 900, failure)}, false},
+			[]testSpan{ownSpan(1000), {"agno/2<1", 1, 950, spantest.Merged(agent, ok)}, llmSpan("agno/3<2", 10, 900, failure)}, false},
 		"agent inside an own span with the status OK": {
-			[]testSpan{ownSpan(1000, ok), {"agno/2<1", 1, 950, merged(agent, ok)}, llmSpan("agno/3<2", 10, 900, failure)}, true},
+			[]testSpan{ownSpan(1000, ok), {"agno/2<1", 1, 950, spantest.Merged(agent, ok)}, llmSpan("agno/3<2", 10, 900, failure)}, true},
 		"a hook runs after the failed call": {
-			[]testSpan{ownSpan(1000, ok, agent), failedCall, {"app/3<1", 910, 950, merged(ok, attrMap{"session.id": "c"})}}, false},
+			[]testSpan{ownSpan(1000, ok, agent), failedCall, {"app/3<1", 910, 950, spantest.Merged(ok, attrMap{"session.id": "c"})}}, false},
 		"the call is aborted":  {[]testSpan{ownSpan(1000, ok, agent), llmSpan("sdk/2<1", 10, 900, attrMap{"error": "AbortError"})}, false},
 		"a retry succeeds":     {[]testSpan{ownSpan(1000, ok, agent), failedCall, llmSpan("sdk/3<1", 910, 990)}, true},
-		"only a tool fails":    {[]testSpan{ownSpan(1000, ok, agent), {"sdk/2<1", 1, 900, merged(failure, attrMap{"gen_ai.tool.type": "function"})}}, true},
-		"the agent takes over": {[]testSpan{ownSpan(1000, ok, workflow), {"app/2<1", 1, 500, merged(agent, failure)}, llmSpan("sdk/3<1", 510, 990)}, true},
+		"only a tool fails":    {[]testSpan{ownSpan(1000, ok, agent), {"sdk/2<1", 1, 900, spantest.Merged(failure, attrMap{"gen_ai.tool.type": "function"})}}, true},
+		"the agent takes over": {[]testSpan{ownSpan(1000, ok, workflow), {"app/2<1", 1, 500, spantest.Merged(agent, failure)}, llmSpan("sdk/3<1", 510, 990)}, true},
 		"embeddings fail after the reply": {
 			[]testSpan{
 				ownSpan(1000, ok, agent), llmSpan("sdk/2<1", 1, 500),
-				{"sdk/3<1", 510, 990, merged(failure, attrMap{"gen_ai.operation.name": "embeddings"})},
+				{"sdk/3<1", 510, 990, spantest.Merged(failure, attrMap{"gen_ai.operation.name": "embeddings"})},
 			}, true},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -8,6 +8,9 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 // These synthetic traces test how spans are assembled into turns, in situations that the
@@ -23,9 +26,11 @@ func TestTurnsProduceGoldenEvents(t *testing.T) {
 		more["gen_ai.evaluation.name"] = "user_feedback"
 		return testSpan{"shop/" + span, 500, 600, more}
 	}
-	thumbs := func(value int) attrMap { return attrMap{"gen_ai.evaluation.score.value": value, scoreMax: 1} }
+	thumbs := func(value int) attrMap {
+		return attrMap{"gen_ai.evaluation.score.value": value, "gen_ai.evaluation.score.max": 1}
+	}
 	stars := func(value int) attrMap {
-		return attrMap{"gen_ai.evaluation.score.value": value, scoreMin: 1, scoreMax: 5}
+		return attrMap{"gen_ai.evaluation.score.value": value, "gen_ai.evaluation.score.min": 1, "gen_ai.evaluation.score.max": 5}
 	}
 	got := map[string][]string{}
 	for _, c := range []struct {
@@ -107,7 +112,7 @@ func TestTurnsProduceGoldenEvents(t *testing.T) {
 			{vote("4", attrMap{"trace": "v", "about": "/1", "gen_ai.evaluation.score.value": 1})},
 		}},
 		{"votes of Logfire, and of annotators", [][]testSpan{{{"agents/1", 0, 100, agent("c", attrMap{"metadata": `{"user_id": "u"}`})}}, {
-			{"logfire.feedback/2<1", 500, 600, attrMap{"logfire.feedback.name": "rating", "rating": 4, scoreMin: 1, scoreMax: 5}}, {"logfire.feedback/3<1", 500, 600, attrMap{"logfire.feedback.name": "thumb", "thumb": "bad"}}, {"logfire.feedback/4<1", 500, 600, attrMap{"logfire.feedback.name": "thumb"}},
+			{"logfire.feedback/2<1", 500, 600, attrMap{"logfire.feedback.name": "rating", "rating": 4, "gen_ai.evaluation.score.min": 1, "gen_ai.evaluation.score.max": 5}}, {"logfire.feedback/3<1", 500, 600, attrMap{"logfire.feedback.name": "thumb", "thumb": "bad"}}, {"logfire.feedback/4<1", 500, 600, attrMap{"logfire.feedback.name": "thumb"}},
 			{"shop/5<1", 500, 600, attrMap{"annotation.name": "quality", "annotation.annotator_kind": "HUMAN", "annotation.score": 0}}, {"shop/6<1", 500, 600, attrMap{"annotation.name": "quality", "annotation.annotator_kind": "LLM", "annotation.score": 0}},
 		}}},
 		{"a vote before its answer", [][]testSpan{{vote("2", attrMap{"trace": "v", "about": "a/1", "gen_ai.evaluation.score.value": 1})}, {{"agents/1", 0, 100, agent("c", attrMap{"trace": "a"})}}}},
@@ -116,9 +121,9 @@ func TestTurnsProduceGoldenEvents(t *testing.T) {
 		t.Run(c.name, func(t *testing.T) {
 			var sent []recorded
 			for _, reports := range c.requests {
-				sent = append(sent, recorded{60, packedPath, Pack((&pipeline{}).spans(attrMap{"service.name": "shop"}, reports...))})
+				sent = append(sent, recorded{60, packedPath, span.Pack((&pipeline{}).spans(attrMap{"service.name": "shop"}, reports...))})
 			}
-			_, got[c.name] = replayWithEvents(t, sent, 2*GracePeriod+parentTimeout)
+			_, got[c.name] = replayWithEvents(t, sent, 2*turns.GracePeriod+turns.ParentTimeout)
 		})
 	}
 	requireEvents(t, "testdata/turns.txtar", got)
@@ -128,55 +133,55 @@ func TestTurnsProduceGoldenEvents(t *testing.T) {
 // be emitted first.
 func TestSimultaneousEventsAreOrderedByTurn(t *testing.T) {
 	agent := attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.conversation.id": "c", "event": attrMap{"gen_ai.evaluation.name": "user_feedback", "gen_ai.evaluation.score.value": 1}}
-	c := NewTurnAssembler()
-	c.Add((&pipeline{}).spans(attrMap{"service.name": "shop"}, testSpan{"agents/2", 100, 200, agent}, testSpan{"agents/1", 0, 100, agent}), Path{}, int64(second))
+	c := turns.NewAssembler()
+	c.Add((&pipeline{}).spans(attrMap{"service.name": "shop"}, testSpan{"agents/2", 100, 200, agent}, testSpan{"agents/1", 0, 100, agent}), span.Path{}, int64(spantest.StartSecond))
 	var kinds []event.Kind
 	translator := Translator{Emit: func(_ *Step, e *event.Event, _ []byte) { kinds = append(kinds, e.Kind) }}
-	translator.TranslateCompleted(c.Complete(int64(2*second*1e9), HandoverToolMatcher(nil)), &Memory{})
+	translator.TranslateCompleted(c.Complete(int64(2*spantest.StartSecond*1e9), turns.HandoverToolMatcher(nil)), &Memory{})
 	require.Equal(t, []event.Kind{event.MessageUser, event.MessageBot, event.FeedbackGiven, event.MessageUser, event.MessageBot, event.FeedbackGiven}, kinds)
 }
 
-// An agent run that outlasts parentTimeout must still count as a single turn.
+// An agent run that outlasts ParentTimeout must still count as a single turn.
 func TestLongAgentRunIsOneTurn(t *testing.T) {
 	step := func(id string, from, to uint64, operation string) testSpan {
 		return testSpan{"agents/" + id + "<01234567", from, to, attrMap{"gen_ai.operation.name": operation, "gen_ai.request.model": "gpt-5", "gen_ai.tool.name": "search", "gen_ai.conversation.id": "c"}}
 	}
 	request := func(after float64, reports ...testSpan) recorded {
-		return recorded{after, packedPath, Pack((&pipeline{}).spans(attrMap{"service.name": "shop"}, reports...))}
+		return recorded{after, packedPath, span.Pack((&pipeline{}).spans(attrMap{"service.name": "shop"}, reports...))}
 	}
 	got := replay(t, []recorded{
 		request(1, step("1", 0, 900, "chat"), step("2", 900, 1800, "execute_tool"), step("3", 1800, 2700, "chat")),
 		request(1000, step("4", 2700, 1_000_000, "execute_tool"), step("5", 1_000_000, 1_000_900, "chat"), testSpan{"agents/01234567", 0, 1_001_000, attrMap{"gen_ai.conversation.id": "c"}}),
-	}, 2*GracePeriod)
+	}, 2*turns.GracePeriod)
 	require.InDelta(t, 1, got[`bot_messages_total{sender="user"}`], 0)
 	require.InDelta(t, 1, got[`bot_messages_total{sender="bot"}`], 0)
 }
 
 // If one span covers a whole session and other spans keep arriving, the turns inside it wait for at
-// most maxParentWait.
+// most MaxParentWait.
 func TestTurnsInLongSessionAreCountedBeforeItEnds(t *testing.T) {
 	var sent []recorded
 	for i := range uint64(60) {
 		turn := testSpan{fmt.Sprintf("agents/%02d<01234567", i), i * 60_000, i*60_000 + 900, attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.conversation.id": "c"}}
-		sent = append(sent, recorded{60, packedPath, Pack((&pipeline{}).spans(attrMap{"service.name": "shop"}, turn))})
+		sent = append(sent, recorded{60, packedPath, span.Pack((&pipeline{}).spans(attrMap{"service.name": "shop"}, turn))})
 	}
 	require.InDelta(t, 30, replay(t, sent, 0)[`bot_messages_total{sender="bot"}`], 0)
 	session := testSpan{"agents/01234567", 0, 3_600_000, attrMap{}}
-	sent = append(sent, recorded{60, packedPath, Pack((&pipeline{}).spans(attrMap{"service.name": "shop"}, session))})
-	require.InDelta(t, 60, replay(t, sent, 2*GracePeriod)[`bot_messages_total{sender="bot"}`], 0)
+	sent = append(sent, recorded{60, packedPath, span.Pack((&pipeline{}).spans(attrMap{"service.name": "shop"}, session))})
+	require.InDelta(t, 60, replay(t, sent, 2*turns.GracePeriod)[`bot_messages_total{sender="bot"}`], 0)
 }
 
 // Feedback is matched to its reply for one day. After that, it is counted as an evaluation.
 func TestLateFeedbackBecomesAnEvaluation(t *testing.T) {
 	vote := func(after time.Duration, id string, more attrMap) recorded {
 		more["gen_ai.evaluation.name"], more["gen_ai.evaluation.score.value"] = "user_feedback", 1
-		return recorded{after.Seconds(), packedPath, Pack((&pipeline{}).spans(shop, testSpan{"shop/" + id, 500, 600, more}))}
+		return recorded{after.Seconds(), packedPath, span.Pack((&pipeline{}).spans(shop, testSpan{"shop/" + id, 500, 600, more}))}
 	}
 	turn := testSpan{"agents/1", 0, 100, attrMap{"server": true, "http.request.method": "POST", "gen_ai.conversation.id": "c"}}
 	_, lines := replayWithEvents(t, []recorded{
-		{0, packedPath, Pack((&pipeline{}).spans(shop, turn, testSpan{"agents/2<1", 10, 90, attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "m"}}))},
-		vote(lateSpanWindow-time.Minute, "3<1", attrMap{}), vote(2*lateSpanWindow, "4<1", attrMap{}), vote(20*time.Hour, "5", attrMap{"trace": "v", "about": "/1"}), vote(5*time.Hour, "6", attrMap{"trace": "w"}), vote(time.Hour, "7", attrMap{"trace": "x", "about": "/1"}),
-	}, 2*parentTimeout)
+		{0, packedPath, span.Pack((&pipeline{}).spans(shop, turn, testSpan{"agents/2<1", 10, 90, attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "m"}}))},
+		vote(turns.LateSpanWindow-time.Minute, "3<1", attrMap{}), vote(2*turns.LateSpanWindow, "4<1", attrMap{}), vote(20*time.Hour, "5", attrMap{"trace": "v", "about": "/1"}), vote(5*time.Hour, "6", attrMap{"trace": "w"}), vote(time.Hour, "7", attrMap{"trace": "x", "about": "/1"}),
+	}, 2*turns.ParentTimeout)
 	require.Equal(t, []string{
 		"08:00:00.000 message.user chat=c user=c id=2020/31/user",
 		"08:00:00.090 llm.called chat=c duration=0.08 model=m provider=unknown id=2020/32",
@@ -190,15 +195,30 @@ func TestLateFeedbackBecomesAnEvaluation(t *testing.T) {
 }
 
 func TestEverySpanWithoutAnIDIsRejected(t *testing.T) {
-	spans := (&pipeline{}).spans(shop, namedCall("2", 0, 1), namedCall("3", 1, 2))
-	for _, s := range spans {
-		s.id, s.parent = "", ""
-	}
-	c, rejected := NewTurnAssembler(), 0
-	c.Add(spans, Path{}, 0)
+	call := chats.With("gen_ai.conversation.id", "c")
+	spans := (&pipeline{}).spans(shop, testSpan{"sdk/", 0, 1, call}, testSpan{"sdk/", 1, 2, call})
+	c, rejected := turns.NewAssembler(), 0
+	c.Add(spans, span.Path{}, 0)
 
 	translator := Translator{Reject: func(*Step, *event.Reject, string) { rejected++ }}
-	translator.TranslateCompleted(c.Complete(int64(GracePeriod), HandoverToolMatcher(nil)), &Memory{})
+	translator.TranslateCompleted(c.Complete(int64(turns.GracePeriod), turns.HandoverToolMatcher(nil)), &Memory{})
 
 	require.Equal(t, 2, rejected)
+}
+
+// A turn uses the channel that its spans name. The default is "voice" for voice agents and "web"
+// otherwise.
+func TestTurnChannelDefaults(t *testing.T) {
+	for _, c := range []struct {
+		named string
+		voice bool
+		want  string
+	}{{"", false, "web"}, {"", true, "voice"}, {"kiosk", false, "kiosk"}, {"phone", true, "phone"}} {
+		attrs := attrMap{"gen_ai.conversation.id": "c", "bot.channel": c.named}
+		if c.voice {
+			attrs["name"] = "agent_turn"
+		}
+		events := chatEvents((&pipeline{}).spans(shop, testSpan{"app/1", 0, 9, attrs}))
+		require.Contains(t, events[0], `"channel":"`+c.want+`"`)
+	}
 }

@@ -16,7 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // Result summarizes the messages that File read.
@@ -57,7 +57,7 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 	if err != nil && !errors.Is(err, io.EOF) {
 		return result, fmt.Errorf("read events: %w", err)
 	}
-	onlyTraces := traces.IsTraces(begin)
+	onlyTraces := span.IsTraces(begin)
 	var applied sequence
 	apply := func(stored int64, e *event.Event, reject *event.Reject) {
 		result.Messages++

@@ -14,7 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -35,7 +35,7 @@ func (e OversizedError) Error() string {
 
 // Append writes spans to the span stream, and creates the stream if necessary. After an error, some
 // spans may have been stored. Retrying is safe, because duplicate spans are counted once.
-func (s *Store) Append(ctx context.Context, spans []*traces.Span, path traces.Path) error {
+func (s *Store) Append(ctx context.Context, spans []*span.Span, path span.Path) error {
 	oversized, err := s.writeSpans(ctx, spans, path)
 	if errors.Is(err, publish.ErrNoStream) { // the stream has been deleted, and the second attempt creates it again
 		oversized, err = s.writeSpans(ctx, spans, path)
@@ -60,7 +60,7 @@ func (s *Store) Append(ctx context.Context, spans []*traces.Span, path traces.Pa
 // writeSpans publishes spans, and returns the number of spans that are too large to be stored. If
 // the stream or the server rejects a message as too large, its spans are sent again in smaller
 // messages.
-func (s *Store) writeSpans(ctx context.Context, spans []*traces.Span, path traces.Path) (oversized int, err error) {
+func (s *Store) writeSpans(ctx context.Context, spans []*span.Span, path span.Path) (oversized int, err error) {
 	subject, err := s.ensureStream(ctx)
 	if err != nil {
 		return 0, err
@@ -73,7 +73,7 @@ func (s *Store) writeSpans(ctx context.Context, spans []*traces.Span, path trace
 		}
 		messages = nil
 		for _, m := range rejected {
-			switch spans, err := traces.Unpack(m.Data); {
+			switch spans, err := span.Unpack(m.Data); {
 			case err != nil:
 				return 0, err
 			case len(spans) == 1:
@@ -88,16 +88,16 @@ func (s *Store) writeSpans(ctx context.Context, spans []*traces.Span, path trace
 
 // spanMessages packs spans into messages with payloads of up to limit bytes. A larger span gets a
 // message of its own.
-func spanMessages(subjectPrefix string, spans []*traces.Span, path traces.Path, limit int) (messages []*nats.Msg) {
+func spanMessages(subjectPrefix string, spans []*span.Span, path span.Path, limit int) (messages []*nats.Msg) {
 	for len(spans) > 0 {
-		packed, n := traces.PackUpTo(spans, limit)
+		packed, n := span.PackUpTo(spans, limit)
 		m := nats.NewMsg(subjectPrefix + ".spans")
 		m.Data = packed
 		digest := sha256.Sum256(packed)
 		m.Header.Set(nats.MsgIdHdr, hex.EncodeToString(digest[:16]))
 		for name, v := range map[string]string{"Bot": path.Bot, "Channel": path.Channel} {
 			if v != "" {
-				m.Header.Set(name, traces.TruncateName(v))
+				m.Header.Set(name, span.TruncateName(v))
 			}
 		}
 		messages, spans = append(messages, m), spans[n:]

@@ -13,6 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -33,16 +35,16 @@ func newReceiver(b receivetest.Broker) *receiver {
 	publisher, err := publish.New(b.Conn, "", jetstream.API{}, log)
 	require.NoError(b.T, err)
 	r := &receiver{Broker: b, rejected: map[event.Reject]int{}}
-	r.store = New(Config{Conn: b.Conn, EventStream: "BOT_EVENTS", HandoverTools: traces.HandoverTools}, Host{
+	r.store = New(Config{Conn: b.Conn, EventStream: "BOT_EVENTS", HandoverTools: turns.HandoverTools}, Host{
 		Publisher:  publisher,
 		Log:        log,
-		AddCost:    func(_ *event.Event, payload []byte, _ traces.PricingDetails) []byte { return payload },
+		AddCost:    func(_ *event.Event, payload []byte, _ span.PricingDetails) []byte { return payload },
 		Published:  func(int) {},
 		Rejected:   func(why event.Reject) { r.rejected[why]++ },
 		Unreadable: func() {},
-		Evicted:    func(traces.Evictions) {},
+		Evicted:    func(turns.Evictions) {},
 		Translated: func(*traces.Outcome) {},
-		Waiting:    func(map[string]traces.Wait) {},
+		Waiting:    func(map[string]turns.Wait) {},
 	})
 	return r
 }
@@ -72,10 +74,10 @@ func (r *receiver) sendTurn(service string) {
 // sendSpans appends the spans of an OTLP/JSON request to the span stream.
 func (r *receiver) sendSpans(request string) {
 	r.T.Helper()
-	var spans []*traces.Span
-	require.NoError(r.T, traces.Spans(strings.NewReader(request), true, func(s *traces.Span) error {
+	var spans []*span.Span
+	require.NoError(r.T, span.Read(strings.NewReader(request), true, func(s *span.Span) error {
 		spans = append(spans, s)
 		return nil
 	}))
-	require.NoError(r.T, r.store.Append(r.T.Context(), spans, traces.Path{}))
+	require.NoError(r.T, r.store.Append(r.T.Context(), spans, span.Path{}))
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // Config configures how chat events are derived from traces. A service opts in by setting the
@@ -73,6 +73,6 @@ func New(c Config, host Host) *Store {
 
 // OptedIn reports whether the service that sent the span has opted in to chat events. It returns
 // false for a nil Store.
-func (s *Store) OptedIn(span *traces.Span, path traces.Path) bool {
-	return s != nil && s.Conn != nil && (span.OptedIn() || len(s.Bots) > 0 && slices.Contains(s.Bots, span.Bot(path)))
+func (s *Store) OptedIn(decoded *span.Span, path span.Path) bool {
+	return s != nil && s.Conn != nil && (decoded.OptedIn() || len(s.Bots) > 0 && slices.Contains(s.Bots, decoded.ResolveBot(path)))
 }

@@ -10,6 +10,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -19,7 +21,7 @@ import (
 // published.
 type turnAssembler struct {
 	*Store
-	chats          *traces.TurnAssembler
+	chats          *turns.Assembler
 	memory         traces.Memory
 	translator     traces.Translator
 	isHandoverTool func(tool string) bool
@@ -28,8 +30,8 @@ type turnAssembler struct {
 
 func newTurnAssembler(s *Store) *turnAssembler {
 	return &turnAssembler{
-		Store: s, chats: traces.NewTurnAssembler(), translator: traces.Translator{Config: s.host.Events},
-		isHandoverTool: traces.HandoverToolMatcher(s.HandoverTools),
+		Store: s, chats: turns.NewAssembler(), translator: traces.Translator{Config: s.host.Events},
+		isHandoverTool: turns.HandoverToolMatcher(s.HandoverTools),
 	}
 }
 
@@ -55,7 +57,7 @@ type sequenced[T any] struct {
 //     turn, and so may not have published the event.
 //   - Turns that were completed early because of a memory limit. The reader that wrote the mark may
 //     not have reached that limit, and so may still be waiting for the end of the grace period.
-const republishWindow = traces.GracePeriod
+const republishWindow = turns.GracePeriod
 
 // covered reports whether this event or rejection has already been handled, given that the span
 // stream has been processed up to sequence number seq. See republishWindow for the exceptions.
@@ -87,14 +89,14 @@ func (a *turnAssembler) add(m *stream.Message, out *output, done uint64) {
 	if !holdsSpans(m) {
 		return
 	}
-	spans, err := traces.Unpack(m.Data)
+	spans, err := span.Unpack(m.Data)
 	if err != nil && m.Seq > done {
 		a.unreadable.Add(1)
 		a.host.Unreadable()
 		a.host.Log.Warn("failed to decode spans in the span stream; skipping them", "err", err, "message", m.Seq)
 	}
 	header := nats.Header(m.Header)
-	a.chats.Add(spans, traces.Path{Bot: header.Get("Bot"), Channel: header.Get("Channel")}, m.Time)
+	a.chats.Add(spans, span.Path{Bot: header.Get("Bot"), Channel: header.Get("Channel")}, m.Time)
 	a.completeUntil(m.Time, m, out, done) // the new spans may exceed the memory limit
 }
 
@@ -103,7 +105,7 @@ func holdsSpans(m *stream.Message) bool { return !m.Skip && strings.HasSuffix(m.
 // flush completes the turns whose root span has arrived, without waiting for further spans. The
 // argument seq is the sequence number of the last processed message.
 func (a *turnAssembler) flush(seq uint64, out *output) {
-	end := a.clock + int64(traces.GracePeriod)
+	end := a.clock + int64(turns.GracePeriod)
 	a.completeUntil(end, &stream.Message{Seq: seq + 1, Time: end}, out, 0)
 }
 
@@ -116,7 +118,7 @@ func (a *turnAssembler) completeUntil(end int64, m *stream.Message, out *output,
 			a.host.Evicted(completed.Evicted)
 		}
 		if (sequenced[*nats.Msg]{seq: m.Seq, republishFrom: m.Time}).covered(done) { // no event would be published
-			completed.Remember(&a.memory.Deduplicator)
+			completed.Deduplicate(&a.memory.Deduplicator)
 			continue
 		}
 		a.translate(completed, m, out, done)
@@ -125,7 +127,7 @@ func (a *turnAssembler) completeUntil(end int64, m *stream.Message, out *output,
 
 // translate converts completed turns into events and appends them to out.events. It skips the
 // events that are already published.
-func (a *turnAssembler) translate(completed *traces.Completed, m *stream.Message, out *output, done uint64) {
+func (a *turnAssembler) translate(completed *turns.Completed, m *stream.Message, out *output, done uint64) {
 	replayed := m.Seq <= done
 	var outcome traces.Outcome
 	a.translator.Emit = func(step *traces.Step, e *event.Event, payload []byte) {

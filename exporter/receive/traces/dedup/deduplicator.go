@@ -1,0 +1,253 @@
+package dedup
+
+import (
+	"slices"
+	"sync"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
+
+// Deduplicator detects spans that report the same LLM call, tool call or agent run, which happens
+// if both a framework and the SDK that it calls are instrumented. Of two nested spans, the inner
+// one is counted and inherits any fields that only the outer one has. The spans may arrive in
+// different requests and in any order.
+type Deduplicator struct {
+	StartedAt time.Time // when the receiver started accepting requests
+	// HadCallsBeforeStart reports whether LLM calls of a trace were counted before StartedAt. It may be nil.
+	HadCallsBeforeStart func(trace string, ended time.Time) bool
+
+	mu                sync.Mutex
+	current, previous generation
+	forgotten         forgottenCalls
+	instrumented      instrumentedAgents
+	spare             []seenStep
+	segments          segmentMemory
+}
+
+// descendant summarizes a nested span. It is compared with each enclosing span, to find one that
+// reports the same LLM call, tool call or agent run.
+type descendant struct {
+	bot, dedupKey     string
+	call              bool // the step is an LLM call that the token counts of enclosing agent runs include
+	byAgent           bool // there is an agent span between the nested span and the ancestor being checked
+	viaEarlierRequest bool // the walk up the parents has passed a span of an earlier request, so it may be in a cycle
+	tokens            bool
+	step              *Step // nil if the step arrived in an earlier request
+	delivery          *Delivery
+}
+
+// batch holds the classified spans of one request during deduplication, indexed by span ID.
+type batch struct {
+	*Deduplicator
+	steps    map[digest]*Step
+	delivery *Delivery
+	partial  bool // other receivers may get other spans of the same traces
+}
+
+// Request deduplicates the spans of a request to this receiver. The result has one step for each span, in the same order.
+func (r *Deduplicator) Request(classified []*span.Step, from *Delivery) []*Step {
+	steps := make([]*Step, len(classified))
+	storage := make([]Step, len(classified))
+	for i, s := range classified {
+		storage[i].classified = s
+		steps[i] = &storage[i]
+	}
+	b := batch{Deduplicator: r, delivery: from, partial: true}
+	b.deduplicate(steps)
+	return steps
+}
+
+// Stream is like [Deduplicator.request] for spans from the span stream, which has the spans of all receivers.
+func (r *Deduplicator) Stream(classified []*span.Step) []*Step {
+	steps := make([]*Step, len(classified))
+	for i, s := range classified {
+		steps[i] = Alone(s) // allocated one by one, because a vote that waits for its turn must not keep the others in memory
+	}
+	b := batch{Deduplicator: r, delivery: AlreadyStored}
+	b.deduplicate(steps)
+	return steps
+}
+
+// deduplicate marks the spans of a request that report the same LLM call, tool call or agent run as
+// another span, in the same request or an earlier one. It also passes segments on from parents to children.
+func (b *batch) deduplicate(steps []*Step) {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	b.steps = make(map[digest]*Step, len(steps))
+	for _, s := range steps {
+		s.idDigest, s.parentDigest = digestOf(s.ID()), digestOf(s.ParentID())
+		if s.ID() != "" { // spans without an ID are rejected later
+			b.steps[s.idDigest] = s
+		}
+	}
+	b.breakCycles(steps)
+	for _, s := range steps {
+		s.parentStep = b.steps[s.parentDigest]
+	}
+	for _, s := range steps {
+		d := descendant{bot: s.Bot(), dedupKey: s.DedupKey(), tokens: span.HasTokens(s), step: s, delivery: b.delivery}
+		d.call = s.Kind() == event.LLMCalled && !s.IsOutsideTotals()
+		if s.IsActivity() {
+			b.notifyAncestors(s.parentDigest, d)
+		}
+		if span.MayHaveOwnCalls(s) {
+			s.called = s.called || b.calledBefore(s)
+			d.call, d.byAgent = !s.IsOutsideTotals(), true
+			b.notifyAncestors(s.parentDigest, d)
+		}
+		b.recallDescendants(s)
+	}
+	b.pair(steps)
+	b.pairUsageRecords(steps)
+	if b.partial {
+		b.dropTotalsOfInstrumentedAgents(steps)
+	}
+	markSpringSums(steps)
+	b.segments.inherit(steps)
+	for _, s := range steps {
+		// Remember calls and agent runs for later requests. Also remember outgoing requests within
+		// them, because child spans from another process may refer to those as their parent.
+		if s.ID() != "" && (s.IsActivity() || s.LeavesProcess() && b.hasKnownAncestor(s)) {
+			b.remember(s, b.delivery)
+		}
+	}
+}
+
+// recallDescendants compares a span and its ancestors with the nested spans of earlier requests.
+func (b *batch) recallDescendants(s *Step) {
+	for _, m := range []*generation{&b.previous, &b.current} {
+		for _, d := range m.descendants[s.idDigest] {
+			if !d.delivery.failed() {
+				b.notifyAncestors(s.idDigest, d)
+			}
+		}
+	}
+	if b.forgotten.wereInside(s) {
+		b.notifyAncestors(s.idDigest, descendant{bot: s.Bot(), dedupKey: span.ChatKey, call: true, delivery: AlreadyStored})
+	}
+}
+
+// calledBefore reports whether an agent's token counts include LLM calls that were counted before
+// the receiver started.
+func (r *Deduplicator) calledBefore(s *Step) bool {
+	if r.HadCallsBeforeStart == nil || s.Start() >= uint64(r.StartedAt.UnixNano()) {
+		return false
+	}
+	return r.HadCallsBeforeStart(s.Trace(), time.Unix(0, int64(s.End())))
+}
+
+// maxDepth limits how deeply calls and agent runs may be nested. It bounds the cost of looking up a
+// missing field in a span's ancestors. A span that is nested deeper is treated as a new root.
+const maxDepth = 64
+
+// breakCycles detaches a span from its parent if the parent links form a cycle, as they can in
+// malformed traces. It also detaches spans that are nested deeper than maxDepth.
+func (b *batch) breakCycles(steps []*Step) {
+	var outwards []*Step
+	for i, s := range steps {
+		outwards = outwards[:0]
+		for ; s != nil && s.walk == 0; s = b.steps[s.parentDigest] {
+			s.walk = i + 1
+			if parent := b.steps[s.parentDigest]; parent != nil && parent.walk == s.walk {
+				s.parentDigest = 0
+			}
+			outwards = append(outwards, s)
+		}
+		for _, s := range slices.Backward(outwards) {
+			if parent := b.steps[s.parentDigest]; parent != nil {
+				s.depth = parent.depth
+			}
+			if s.IsActivity() {
+				s.depth++
+			}
+			if s.depth > maxDepth {
+				s.parentDigest = 0
+				s.depth = 0
+			}
+		}
+	}
+}
+
+// notifyAncestors looks for an enclosing span that duplicates the nested span d or includes its
+// tokens. It walks up the parents, starting at the given span ID. If an ancestor has not arrived
+// yet, d is remembered until it does.
+func (b *batch) notifyAncestors(id digest, d descendant) {
+	for range span.MaxLevels {
+		if id == 0 {
+			return
+		}
+		if s := b.steps[id]; s != nil {
+			if s.IsActivity() && s.Bot() == d.bot && b.absorb(s, &d) {
+				return
+			}
+			id = s.parentDigest
+			continue
+		}
+		p := b.lookup(id)
+		if p == nil {
+			b.await(id, d)
+			return
+		}
+		if p.dedupKey != 0 && p.bot == digestOf(d.bot) {
+			switch {
+			case d.step == nil:
+			case d.call && p.calls: // the agent's event already includes the tokens of all nested calls
+				d.step.called, d.step.reported = true, d.step.reported || !d.byAgent
+				b.delivery.dependOn(p.delivery)
+			case !d.byAgent && p.dedupKey == digestOf(d.dedupKey) && (p.tokens || !d.tokens) && p.canReplace(d.step):
+				b.reportedBefore(p, d.step)
+			}
+			return
+		}
+		id, d.viaEarlierRequest = p.parent, true
+	}
+}
+
+// absorb prevents double counting between the span s and a span d that is nested in it. If s is an
+// agent run and d is an LLM call, the agent's token total is not counted. If both report the same
+// call or agent run, s is marked as a duplicate. The result is true if the ancestors of s need not
+// be checked.
+func (b *batch) absorb(s *Step, d *descendant) bool {
+	switch {
+	case s.Kind() == event.AgentFinished && d.call:
+		if d.dedupKey == span.ChatKey && d.tokens && b.partial {
+			b.instrumented.add(s.agentKey())
+		}
+		if s.called {
+			return true
+		}
+		s.called, d.byAgent = true, true
+		b.delivery.dependOn(d.delivery)
+		return false
+	case d.step != nil && !d.byAgent && !d.viaEarlierRequest && (s.DedupKey() == d.dedupKey || s.IsGuessed() && d.call):
+		s.duplicate, d.step.outer = true, s
+		s.inner = append(s.inner, d.step)
+	case !d.byAgent && s.DedupKey() == d.dedupKey, s.IsGuessed() && d.call:
+		s.duplicate = true
+		b.delivery.dependOn(d.delivery)
+	}
+	return true
+}
+
+// reportedBefore suppresses the event of span s, because span p from an earlier request has already
+// reported the same call or agent run.
+func (b *batch) reportedBefore(p *seenStep, s *Step) {
+	p.duplicateID, s.reported = s.idDigest, true
+	b.delivery.dependOn(p.delivery)
+}
+
+// hasKnownAncestor reports whether a span is nested in an LLM call, tool call or agent run.
+func (b *batch) hasKnownAncestor(s *Step) bool {
+	for range span.MaxLevels {
+		parent := b.steps[s.parentDigest]
+		if parent == nil {
+			return b.lookup(s.parentDigest) != nil
+		}
+		if s = parent; s.IsActivity() {
+			return true
+		}
+	}
+	return false
+}

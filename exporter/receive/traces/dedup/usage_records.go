@@ -1,0 +1,117 @@
+package dedup
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
+
+// A usage record is a span that only reports the model and the tokens of an LLM call. It has no
+// known operation, so it is classified as a call. This file drops the records whose call has
+// its own span. A record without such a call is the only source of its tokens, and still counts.
+
+// mayRecord reports whether a span with the time range i can be the usage record of a call. A span
+// that follows the call and takes more than a quarter of its time is probably another call.
+func mayRecord(i, call span.Interval) bool {
+	return call.Start <= i.End && (i.Length() <= call.Length()/4 || i.Start+i.Length()/2 <= call.End)
+}
+
+// pairUsageRecords finds the usage records that repeat the model and tokens of an identified LLM
+// call in the same trace. Each call is matched with at most one record.
+func (b *batch) pairUsageRecords(steps []*Step) {
+	records := filter(steps, func(s *Step) bool { return s.IsGuessed() && span.HasTokens(s) })
+	if len(records) == 0 && !b.current.hasUsageRecords && !b.previous.hasUsageRecords {
+		return
+	}
+	calls := filter(steps, func(s *Step) bool { return s.Kind() == event.LLMCalled && !s.IsGuessed() && span.HasTokens(s) })
+	matchUsageRecords(records, calls)
+	for _, s := range slices.Concat(records, calls) {
+		if s.usageTwin != 0 {
+			continue
+		}
+		if p := b.earlierUsageTwin(s); p != nil {
+			p.usageTwin, s.reported = s.idDigest, true
+			b.delivery.dependOn(p.delivery)
+		}
+	}
+}
+
+// matchUsageRecords marks each record as a duplicate of the matching call that ends closest to it.
+func matchUsageRecords(records, calls []*Step) {
+	type usageKey struct {
+		trace, bot    string
+		input, output float64
+	}
+	keyOf := func(s *Step) usageKey {
+		in, _ := s.Amount(span.InputTokens)
+		out, _ := s.Amount(span.OutputTokens)
+		return usageKey{s.Trace(), s.Bot(), in, out}
+	}
+	slices.SortFunc(records, func(a, b *Step) int { return cmp.Or(cmp.Compare(a.End(), b.End()), cmp.Compare(a.ID(), b.ID())) })
+	slices.SortFunc(calls, func(a, b *Step) int { return cmp.Or(cmp.Compare(a.Start(), b.Start()), cmp.Compare(a.ID(), b.ID())) })
+	started := map[usageKey][]*Step{}
+	for _, record := range records {
+		for ; len(calls) > 0 && calls[0].Start() <= record.End(); calls = calls[1:] {
+			key := keyOf(calls[0])
+			started[key] = append(started[key], calls[0])
+		}
+		if call := record.recordedCall(started[keyOf(record)]); call != nil {
+			call.addTwin(record)
+			call.usageTwin, record.usageTwin = record.idDigest, call.idDigest
+		}
+	}
+}
+
+// recordedCall returns the call whose usage s records, or nil. It examines only the last maxPerKey
+// calls.
+func (s *Step) recordedCall(calls []*Step) (nearest *Step) {
+	at, models := s.Interval(), s.modelNames()
+	for _, call := range calls[max(0, len(calls)-maxPerKey):] {
+		if call.usageTwin.isUnsetOr(s.idDigest) && mayRecord(at, call.Interval()) &&
+			(nearest == nil || at.EndGap(call.Interval()) < at.EndGap(nearest.Interval())) &&
+			slices.ContainsFunc(call.modelNames(), func(name string) bool { return slices.Contains(models, name) }) {
+			nearest = call
+		}
+	}
+	return nearest
+}
+
+// earlierUsageTwin returns the call that the record s repeats, or the record that repeats the call
+// s, from an earlier request. It returns nil if there is none.
+func (b *batch) earlierUsageTwin(s *Step) (nearest *seenStep) {
+	key, trace, at := s.contentKey(), digestOf(s.Trace()), s.Interval()
+	for _, name := range s.modelNames() {
+		key.value = name
+		for _, m := range []*generation{&b.previous, &b.current} {
+			for _, p := range m.byKey[digestOf(key)] {
+				if p.trace == trace && p.canPairUsage(s) && (nearest == nil || at.EndGap(p.Interval) < at.EndGap(nearest.Interval)) {
+					nearest = p
+				}
+			}
+		}
+	}
+	return nearest
+}
+
+// canPairUsage reports whether two spans with the same trace, model and tokens are a call and its
+// usage record, in either order.
+func (p *seenStep) canPairUsage(s *Step) bool {
+	record, call := s.Interval(), p.Interval
+	if p.guessed {
+		record, call = call, record
+	}
+	return p.guessed != s.IsGuessed() && p.usageTwin.isUnsetOr(s.idDigest) && !p.delivery.failed() && mayRecord(record, call)
+}
+
+// modelNames returns the names of the requested model and the model that responded, in the form
+// that a pairKey uses.
+func (s *Step) modelNames() (names []string) {
+	for _, f := range []span.Field{span.Model, span.ResponseModel} {
+		if name := span.ModelOnly(s.Text(f)); name != "" && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	return names
+}

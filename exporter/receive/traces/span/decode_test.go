@@ -1,0 +1,98 @@
+package span
+
+import (
+	"bytes"
+	"encoding/json"
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/stretchr/testify/require"
+	logs "go.opentelemetry.io/proto/otlp/logs/v1"
+	"google.golang.org/protobuf/proto"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+)
+
+// Truncation must not split a character or an escape sequence, and must keep the members that
+// follow the string.
+func TestLongJSONStringsAreTruncatedSafely(t *testing.T) {
+	for _, escaped := range []string{`\"`, `\\`, `\n`, `\u00e9`, `é`, `\\\"`, `\u0022`} {
+		for at := maxText - 12; at < maxText+3; at++ {
+			sent := `{"text":"` + escaped + strings.Repeat("a", at) + escaped + strings.Repeat("b", 100) + `","` + escaped + `":7}`
+			short, err := io.ReadAll(newRecordLimiter(strings.NewReader(sent)))
+			require.NoError(t, err)
+			var want, have map[string]any
+			require.NoError(t, json.Unmarshal([]byte(sent), &want))
+			require.NoError(t, json.Unmarshal(short, &have), "%s at %d", escaped, at)
+			text, whole := have["text"].(string), want["text"].(string)
+			require.Equal(t, whole[:len(text)], text)
+			require.Greater(t, len(text), maxText-20)
+			require.Less(t, len(text), len(whole))
+			delete(want, "text")
+			delete(have, "text")
+			require.Equal(t, want, have)
+		}
+	}
+}
+
+// Decoding must not depend on how the reader splits the bytes, or on the order of the JSON members.
+func TestDecodingIsIndependentOfChunkingAndOrder(t *testing.T) {
+	var reports []testSpan
+	for i := range 40 {
+		reports = append(reports, testSpan{fmt.Sprint("s/", i), 0, 9, attrMap{"gen_ai.operation.name": "chat", "gen_ai.input.messages": strings.Repeat("p", 5000)}})
+	}
+	reports = append(reports, testSpan{"s/long", 0, 9, attrMap{"bot.language": strings.Repeat("x", maxText+100), "gen_ai.request.model": "m"}})
+	sent := spantest.Request(shop, reports...)
+	want, err := ReadAll(sent, false)
+	require.NoError(t, err)
+	require.Len(t, want[40].attrs.text("bot.language"), maxText)
+	require.Equal(t, "m", want[40].attrs.text("gen_ai.request.model"))
+	inJSON := `{"resourceSpans": [{"schemaUrl": "x", "scopeSpans": [{"spans": [{"spanId": "1111", "traceId": "2222"}], "scope": {"name": "late"}}, {"scope": {"name": "s"}, "spans": [{"spanId": "3333", "traceId": "2222", "name": "n"}]}], ` +
+		`"resource": {"attributes": [{"key": "service.name", "value": {"stringValue": "shop"}}]}}, {"scopeSpans": [{"spans": [{"spanId": "4444", "traceId": "2222"}]}]}]}`
+	for _, reader := range []func(io.Reader) io.Reader{
+		func(r io.Reader) io.Reader { return r }, iotest.OneByteReader, iotest.HalfReader, iotest.DataErrReader,
+		func(r io.Reader) io.Reader { return iotest.DataErrReader(iotest.OneByteReader(r)) },
+	} {
+		var got []*Span
+		keep := func(s *Span) error { got = append(got, s); return nil }
+		require.NoError(t, Read(reader(bytes.NewReader(sent)), false, keep))
+		require.Equal(t, want, got)
+		got = nil
+		require.NoError(t, Read(reader(strings.NewReader(inJSON)), true, keep))
+		var texts []string
+		for _, s := range got {
+			texts = append(texts, strings.Join([]string{s.ResolveBot(Path{}), s.scope, s.id, s.name}, " "))
+		}
+		require.Equal(t, []string{"shop late 2222/1111 ", "shop s 2222/3333 n", "unknown_service  2222/4444 "}, texts)
+	}
+}
+
+// A log record without a timestamp uses its observed time. It gets a stable ID even if it belongs
+// to no trace.
+func TestLogRecordFallsBackToObservedTime(t *testing.T) {
+	ids := map[string]bool{}
+	for _, c := range []struct{ own, seen, want uint64 }{{7, 9, 7}, {0, 9, 9}} {
+		sent := &logs.LogsData{ResourceLogs: []*logs.ResourceLogs{{ScopeLogs: []*logs.ScopeLogs{{LogRecords: []*logs.LogRecord{
+			{EventName: "other", TimeUnixNano: 1}, {EventName: evaluationEvent, TimeUnixNano: c.own, ObservedTimeUnixNano: c.seen},
+		}}}}}}
+		inWire, err := proto.Marshal(sent)
+		require.NoError(t, err)
+		inJSON, err := json.Marshal(map[string]any{"resourceLogs": []any{map[string]any{"scopeLogs": []any{map[string]any{"logRecords": []any{
+			map[string]any{"eventName": "other"}, map[string]any{"eventName": evaluationEvent, "timeUnixNano": c.own, "observedTimeUnixNano": c.seen},
+		}}}}}})
+		require.NoError(t, err)
+		for _, request := range []string{string(inWire), string(inJSON)} {
+			var ends []uint64
+			require.NoError(t, ReadEvaluations(strings.NewReader(request), request[0] == '{', func(s *Span) error {
+				ends, ids[s.id] = append(ends, s.end), true
+				require.Regexp(t, "^[0-9a-f]{32}/[0-9a-f]{16}$", s.id)
+				return nil
+			}))
+			require.Equal(t, []uint64{c.want}, ends)
+		}
+	}
+	require.Len(t, ids, 2)
+}

@@ -1,0 +1,63 @@
+package span
+
+import (
+	"strings"
+	"time"
+
+	trace "go.opentelemetry.io/proto/otlp/trace/v1"
+)
+
+const switchingProtocols = "101" // HTTP status of a WebSocket upgrade
+
+// IsRequest reports whether the span is an HTTP server span for a single request. Server spans
+// without a method, or with a WebSocket upgrade, represent long-lived connections.
+func (s *Span) IsRequest() bool {
+	return s.spanKind == trace.Span_SPAN_KIND_SERVER && !s.IsUpgrade() &&
+		(s.attrs.get("http.request.method") != nil || s.attrs.get("http.method") != nil || s.attrs.get("method") != nil)
+}
+
+func (s *Span) IsUpgrade() bool {
+	return s.attrs.text("http.response.status_code") == switchingProtocols || s.attrs.text("http.status_code") == switchingProtocols
+}
+
+// IsSocketMessage reports whether the span sends or receives one message of a WebSocket.
+func (s *Span) IsSocketMessage() bool {
+	return strings.HasPrefix(s.attrs.text("asgi.event.type"), "websocket.")
+}
+
+// HasRemoteParent reports whether the span's kind implies that its parent is in another process.
+func (s *Span) HasRemoteParent() bool {
+	return s.spanKind == trace.Span_SPAN_KIND_SERVER || s.spanKind == trace.Span_SPAN_KIND_CONSUMER
+}
+
+func (s *Span) httpMethod() string {
+	for _, name := range []string{"http.request.method", "http.method", "method"} {
+		if method := s.attrs.text(name); method != "" {
+			return method
+		}
+	}
+	return ""
+}
+
+// IsRoot reports whether the span is the outermost span of its trace within its process.
+func (s *Span) IsRoot() bool { return s.parent == "" || s.remote || s.HasRemoteParent() }
+
+// minAnswerTime is the shortest HTTP request that is likely to include an LLM call.
+const minAnswerTime = 200 * time.Millisecond
+
+// MayBeWholeTurn reports whether the span could cover all the work on a user message. A login or a request that only queues the
+// message is too short for that.
+func (s *Step) MayBeWholeTurn() bool {
+	return s.IsRoot() && (s.httpMethod() == "" || s.Duration() >= minAnswerTime)
+}
+
+// IsRoutine reports whether the span shows that its trace is not about a user message. Examples are a health check, a request for a
+// static file, and a database query at startup.
+func (s *Step) IsRoutine() bool {
+	method := s.httpMethod()
+	return s.IsRoot() && (s.spanKind == trace.Span_SPAN_KIND_CLIENT && method != "POST" ||
+		(method == "GET" || method == "HEAD" || method == "OPTIONS") && s.Duration() < time.Second)
+}
+
+// IsServer reports whether the span handles a request or a connection.
+func (s *Span) IsServer() bool { return s.spanKind == trace.Span_SPAN_KIND_SERVER }

@@ -1,0 +1,152 @@
+package span
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// Usage holds the token counts of an LLM call as the event schema defines them: input includes
+// cached tokens, and output includes reasoning tokens.
+type Usage struct{ Input, Output, CacheRead, CacheWrite, Reasoning *float64 }
+
+// UsageOf returns the step's token counts, corrected for providers that leave cached tokens out of
+// the input count or reasoning tokens out of the output count. Cached tokens are added to the input
+// in three cases: the span's total shows that they are missing, they exceed the input, or
+// the instrumentation is known to exclude them. Otherwise, if the total exceeds input plus output,
+// the difference is added to the output as reasoning tokens. For embeddings, the total stands in for
+// a missing input count.
+func UsageOf(v View) Usage {
+	s := v.step()
+	in, knowsIn := v.Amount(InputTokens)
+	out, knowsOut := v.Amount(OutputTokens)
+	read, knowsRead := v.Amount(CacheRead)
+	written, knowsWritten := v.Amount(CacheWrite)
+	thoughts, knowsThoughts := v.Amount(Reasoning)
+	if !knowsIn && !knowsOut && s.operation == event.OperationEmbeddings {
+		in, knowsIn = v.Amount(TotalTokens)
+	}
+	all := s.total()
+	cached := read + written
+	switch missing := all - in - out; {
+	case cached > 0 && thoughts > 0 && missing == cached+thoughts:
+		in, out = in+cached, out+thoughts
+	case missing > 0 && missing == cached, cached > in, s.inputExcludesCache(v.Text(Provider)):
+		in, knowsIn = in+cached, true
+	case missing > 0 && knowsIn && knowsOut:
+		out, thoughts, knowsThoughts = out+missing, max(thoughts, missing), true
+	}
+	return Usage{
+		number(min(in, event.MaxTokens), knowsIn), number(min(out, event.MaxTokens), knowsOut),
+		number(read, knowsRead), number(written, knowsWritten), number(thoughts, knowsThoughts),
+	}
+}
+
+// Minus returns the counts without those of an earlier call that they include.
+func (u Usage) Minus(earlier Usage) Usage {
+	subtract := func(n, less *float64) *float64 {
+		if n == nil || less == nil {
+			return n
+		}
+		return new(max(0, *n-*less))
+	}
+	return Usage{
+		subtract(u.Input, earlier.Input), subtract(u.Output, earlier.Output),
+		subtract(u.CacheRead, earlier.CacheRead), subtract(u.CacheWrite, earlier.CacheWrite), subtract(u.Reasoning, earlier.Reasoning),
+	}
+}
+
+// adoptEventUsage copies token counts from the events of an LLM call to its span, if the span has
+// none. A stream may report a running total in several events, so the highest value is used. The
+// decoders call adoptEventUsage, because [Pack] does not store these events.
+func (s *Span) adoptEventUsage() {
+	var found attributes
+	for _, e := range s.events {
+		for _, a := range e.attrs {
+			// An evaluation may report the tokens of the model that made it.
+			if a.fields == 0 || !strings.HasPrefix(a.name, "gen_ai.usage.") || e.attrs.get("gen_ai.evaluation.name") != nil {
+				continue
+			}
+			found.keepHighest(a)
+		}
+	}
+	if found != nil && s.mayBeCallWithoutTokens() {
+		s.attrs = slices.Concat(s.attrs, found)
+	}
+}
+
+// keepHighest adds a numeric attribute, unless the list has a higher value for its name.
+func (attrs *attributes) keepHighest(a attribute) {
+	n, isNumeric := attributes{a}.number(a.name)
+	switch highest, known := attrs.number(a.name); {
+	case !isNumeric:
+	case !known:
+		*attrs = append(*attrs, a)
+	case n > highest:
+		*attrs.get(a.name) = a
+	}
+}
+
+// mayBeCallWithoutTokens reports whether a span that has not been classified yet has no token counts,
+// and either has the operation of an LLM call or names a model and no other operation.
+func (s *Span) mayBeCallWithoutTokens() bool {
+	step := &Step{Span: s}
+	operation := genAI.activities[s.attrs.text(genAI.attribute)]
+	return !HasTokens(step) && (operation.kind == event.LLMCalled || !operation.known && ModelOf(step) != "")
+}
+
+// total returns the span's total token count if the span also has input and output counts, and 0
+// otherwise.
+func (s *Step) total() float64 {
+	all, ok := s.Amount(TotalTokens)
+	_, in := s.Amount(InputTokens)
+	_, out := s.Amount(OutputTokens)
+	if !ok || !in || !out {
+		return 0
+	}
+	return all
+}
+
+// inputExcludesCache reports whether the instrumentation is known to exclude cached tokens from the
+// input count, as Anthropic's API does.
+func (s *Step) inputExcludesCache(provider string) bool {
+	maker := NormalizeProvider(provider)
+	switch {
+	case strings.HasPrefix(s.scope, "openlit.") && strings.HasSuffix(s.scope, ".anthropic"):
+		return true
+	case s.scope == springBoot:
+		return maker == "anthropic"
+	// Vercel's AI SDK includes cached tokens only since version 6, which is also the first to send
+	// the inputTokenDetails attributes.
+	case s.attrs.get(vercel.attribute) != nil:
+		return (maker == "anthropic" || maker == "aws.bedrock") && s.attrs.get("ai.usage.inputTokenDetails.noCacheTokens") == nil &&
+			s.attrs.get("ai.usage.inputTokenDetails.cacheReadTokens") == nil
+	}
+	return false
+}
+
+func number(n float64, ok bool) *float64 {
+	if !ok {
+		return nil
+	}
+	return &n
+}
+
+// PricingDetails holds the information that affects an LLM call's price but is not part of its
+// event.
+type PricingDetails struct {
+	ResponseModel           string // the model that responded; the requested model may be a deployment or router name
+	AudioInput, AudioOutput uint64 // audio tokens, which are included in the input and output counts
+	AudioCacheRead          uint64 // the part of AudioInput that was read from the cache
+}
+
+// PricingOf returns the pricing details of an LLM call.
+func PricingOf(v View) PricingDetails {
+	in, _ := v.Amount(AudioInput)
+	out, _ := v.Amount(AudioOutput)
+	cached, _ := v.Amount(AudioCacheRead)
+	name := cmp.Or(v.step().attrs.text(liteLLMProviderModel), v.Text(ResponseModel))
+	return PricingDetails{name, uint64(in), uint64(out), uint64(cached)}
+}

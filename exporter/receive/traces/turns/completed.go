@@ -1,0 +1,72 @@
+package turns
+
+import (
+	"cmp"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
+
+// Completed holds the spans that are ready to be counted, and the conversation turns, handover
+// requests and user feedback found in them.
+type Completed struct {
+	Evicted Evictions // traces that were dropped or counted early to stay within the memory limits
+	Early   bool      // the spans were counted before their deadline
+
+	Steps     []*Step
+	Exchanges []*Exchange
+	Handovers []Handover
+	Votes     []Vote
+}
+
+// Summary summarizes a completed turn for diagnostics.
+type Summary struct {
+	Service                              string
+	Conversation, User                   string // User is empty if the spans do not identify the user
+	ConversationAttribute, UserAttribute string
+	Asked, Answered                      bool
+	Calls                                int  // number of LLM call spans in the turn
+	Connection                           bool // the turn's span is a WebSocket or another long-lived connection
+	SeveralMessages                      bool // the turn's LLM calls show that the user wrote more than once
+}
+
+// Turns returns a summary of each new turn.
+func (w *Completed) Turns() (turns []Summary) {
+	for _, e := range w.Exchanges {
+		if !e.lateAnswer {
+			t := e.summary
+			t.Service, t.Conversation, t.User = e.conversation.bot, e.conversation.id, e.user
+			t.Asked, t.Answered = e.Asked, e.Answered
+			turns = append(turns, t)
+		}
+	}
+	return turns
+}
+
+// Deduplicate finds the duplicates among the completed spans and the spans that d has seen, and gives the turns their segments.
+// Call it once, even if the events are already stored, because later spans depend on the result.
+func (w *Completed) Deduplicate(d *dedup.Deduplicator) {
+	classified := make([]*span.Step, len(w.Steps))
+	for i, s := range w.Steps {
+		classified[i] = s.classified
+	}
+	for i, merged := range d.Stream(classified) {
+		w.Steps[i].merged = merged
+	}
+	w.assignSegments()
+}
+
+// assignSegments gives each turn without a segment the segment of its own span, or else that of the
+// first of its other spans that has one.
+func (w *Completed) assignSegments() {
+	for _, e := range w.Exchanges {
+		if !e.lateAnswer {
+			e.segment = cmp.Or(e.segment, e.Step.merged.NearestSegment())
+		}
+	}
+	for _, s := range w.Steps {
+		if s.turn != nil {
+			s.turn.segment = cmp.Or(s.turn.segment, s.merged.NearestSegment())
+		}
+	}
+}

@@ -1,0 +1,126 @@
+package turns
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
+
+// contents summarizes a span together with its waiting descendants, so that the rules for turns
+// need to visit each span only once.
+type contents struct {
+	// named is the first of the outermost descendants that have a conversation ID, or nil.
+	named *node
+	// mixed is set if those descendants have different IDs, or are not all LLM calls and tool calls.
+	mixed       bool
+	hasProperID bool // some span has a conversation ID that is not just a session ID
+	hasLLMWork  bool // some span is an agent run or an LLM call that generates text
+	hasTools    bool
+	output      lastOutput
+
+	reply               *node  // the result of replySpan
+	firstCall, lastCall *node  // LLM calls that generate text; nil if there are none
+	start, end          uint64 // time range of the LLM calls and tool calls; end is 0 if there are none
+	history             int    // highest number of user messages in the input of a call
+	streamed            bool   // some call has streamed its response
+	paused              bool   // the user had time to write between two of the calls
+	newMessages         int    // number of those pauses that are followed by a call with a longer history
+}
+
+// survey sets the contents of a span and its waiting descendants, and sorts their children by time.
+func (n *node) survey() {
+	in := &contents{}
+	n.contents, n.ownName = in, n.NameDigest()
+	slices.SortStableFunc(n.children, func(a, b *node) int { return cmp.Compare(a.waitingSince(), b.waitingSince()) })
+	for _, child := range n.children {
+		if !child.counted {
+			child.survey()
+			in.addNames(child)
+			in.addWork(child.contents)
+			in.output.add(child.contents.output)
+		}
+	}
+	in.output.addOwn(n)
+	if n.chat.id != "" && !span.IsSessionAttribute(n.chat.attribute) {
+		in.hasProperID = true
+	}
+	switch {
+	case n.Kind() == event.AgentFinished:
+		in.hasLLMWork = true
+	case n.Kind() == event.ToolCalled: // calls within a tool do not belong to the conversation with the user
+		*in = contents{hasProperID: in.hasProperID, hasLLMWork: in.hasLLMWork, hasTools: true, output: in.output, start: n.Start(), end: n.End()}
+	case n.IsChatCall():
+		// A pause within a call precedes a retry. A guessed call may instead be a session that reports its total tokens.
+		in.hasLLMWork, in.start, in.end, in.paused = true, n.Start(), n.End(), in.paused && n.IsGuessed()
+		in.history, in.streamed = max(in.history, n.UserMessages()), in.streamed || n.Text(span.FirstChunk)+n.Text(span.FirstChunkMillis) != ""
+		// Of two nested spans for the same call, prefer the span that describes the messages.
+		if in.firstCall == nil || n.LastRole() != "" {
+			in.firstCall, in.lastCall = n, n
+		}
+	}
+	in.reply = n.replySpan()
+}
+
+// waitingSince returns the start time of a span, or 0 if it has already been counted.
+func (n *node) waitingSince() uint64 {
+	if n.counted {
+		return 0
+	}
+	return n.Start()
+}
+
+// addNames records the conversation IDs of a child span.
+func (in *contents) addNames(child *node) {
+	named, mixed := child.contents.named, child.contents.mixed
+	if child.chat.id != "" {
+		named, mixed = child, child.Kind() != event.LLMCalled && child.Kind() != event.ToolCalled
+	}
+	if named != nil {
+		in.named = cmp.Or(in.named, named)
+		in.mixed = in.mixed || mixed || named.chat.id != in.named.chat.id
+	}
+}
+
+// addWork records the calls within a child span, which starts after the children added so far.
+func (in *contents) addWork(next *contents) {
+	in.hasProperID, in.hasLLMWork = in.hasProperID || next.hasProperID, in.hasLLMWork || next.hasLLMWork
+	if next.end == 0 {
+		return
+	}
+	inToolLoop := in.lastCall != nil && in.lastCall.WantsTool() || next.firstCall != nil && next.firstCall.LastRole() == span.RoleTool
+	switch {
+	case in.end == 0:
+		in.start = next.start
+	case next.start >= in.end+minUserPause && !inToolLoop:
+		in.paused = true
+		if next.firstCall != nil && in.history > 0 && next.firstCall.UserMessages() > in.history {
+			in.newMessages++
+		}
+	}
+	in.firstCall, in.lastCall = cmp.Or(in.firstCall, next.firstCall), cmp.Or(next.lastCall, in.lastCall)
+	in.end, in.history, in.newMessages = max(in.end, next.end), max(in.history, next.history), in.newMessages+next.newMessages
+	in.hasTools, in.streamed, in.paused = in.hasTools || next.hasTools, in.streamed || next.streamed, in.paused || next.paused
+}
+
+// replyRank says how likely a span is to have produced the reply rather than, for example, a title.
+// Ranks are compared element by element. They prefer, in this order, an agent to a lone LLM call, a
+// span that uses tools, a longer history, and a streamed response.
+type replyRank [4]int32
+
+func (n *node) replyRank() (rank replyRank) {
+	in := n.contents
+	if in.hasLLMWork {
+		if rank[0] = 2; n.IsChatCall() {
+			rank[0] = 1
+		}
+	}
+	if in.hasTools || in.lastCall != nil && in.lastCall.WantsTool() {
+		rank[1] = 1
+	}
+	if rank[2] = int32(in.history); in.streamed {
+		rank[3] = 1
+	}
+	return rank
+}

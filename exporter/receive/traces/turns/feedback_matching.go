@@ -1,0 +1,130 @@
+package turns
+
+import "slices"
+
+// maxPendingVotes limits how many ratings wait for the turn that they rate. Above the limit, the
+// oldest are counted as evaluations.
+const maxPendingVotes = 5000
+
+// Vote is a user's feedback on a reply: thumbs up, thumbs down or a CSAT rating. It can also be any
+// Langfuse score, because scores wait for their turn in the same way.
+type Vote struct {
+	Step        *Step
+	Index       int // index into step.evaluations
+	arrivedAt   int64
+	Turn        *Turn  // the rated turn, or nil if it is unknown
+	scoreNumber uint64 // position of a score in the order of arrival
+	needsScale  bool   // the score's scale is not decided yet, because its bot was unknown when it arrived
+}
+
+// pendingVotes holds user feedback whose rated turn is not known yet.
+type pendingVotes struct {
+	list    []Vote       // oldest first
+	awaited map[key]bool // the traces, conversations and responses that the votes refer to
+	scores  scoreState
+}
+
+// waiting returns the number of votes that are not counted yet.
+func (p *pendingVotes) waiting() int {
+	return len(p.list) + len(p.scores.immediate) + len(p.scores.delayed)
+}
+
+// deadline returns when the next score is due to be matched, or the oldest vote stops waiting for its
+// turn, whichever comes first.
+func (p *pendingVotes) deadline() (at int64, ok bool) {
+	at, ok = p.scores.deadline()
+	if len(p.list) > 0 && (!ok || p.list[0].timeout() < at) {
+		return p.list[0].timeout(), true
+	}
+	return at, ok
+}
+
+func (v *Vote) timeout() int64 { return v.arrivedAt + int64(ParentTimeout) }
+
+// resolveVotes matches new and pending user feedback to the turns that it rates, and returns the
+// feedback that is ready to be counted. The roots are the spans that have just been counted into w.
+//
+// Feedback can arrive before its turn, because SDKs export logs and scores sooner than spans. If the
+// turn does not arrive within ParentTimeout, the feedback is counted as a plain evaluation.
+func (c *Assembler) resolveVotes(w *Completed, roots []*node) (ready []Vote) {
+	p := &c.votes
+	p.scores.rememberBots(w.Exchanges)
+	hasResponse := c.indexResponses(w.Steps)
+	c.attachEvaluations(w.Steps)
+	added := slices.Concat(w.Votes, p.scores.takeDue(c.now))
+	if hasResponse || len(p.awaited) > 4*maxPendingVotes ||
+		slices.ContainsFunc(roots, func(n *node) bool { return p.awaited[n.trace.key] }) ||
+		slices.ContainsFunc(w.Exchanges, func(e *Exchange) bool { return p.awaited[keyOf(e.conversation.id)] }) {
+		added, p.list, p.awaited = append(p.list, added...), nil, nil
+	}
+	for _, v := range added {
+		if c.matchVote(&v) {
+			ready = append(ready, v)
+		} else {
+			p.postpone(v)
+		}
+	}
+	for len(p.list) > maxPendingVotes || len(p.list) > 0 && p.list[0].timeout() <= c.now {
+		if !p.list[0].Step.IsScoreDeletion() { // deleting a score that is not a known vote has no effect
+			ready = append(ready, p.list[0])
+		}
+		p.list[0], p.list = Vote{}, p.list[1:]
+	}
+	return ready
+}
+
+// matchVote finds the turn of a vote, and reports whether it is known.
+func (c *Assembler) matchVote(v *Vote) bool {
+	if v.Step.IsScore() {
+		return c.matchScore(v)
+	}
+	// The response ID comes first, because a vote can be recorded during a later turn.
+	if v.Turn = c.turnOfResponse(v.Step, v.Index); v.Turn == nil {
+		v.Turn = c.ratedTurn(v.Step)
+	}
+	return v.Turn != nil
+}
+
+// postpone makes a vote wait for its turn.
+func (p *pendingVotes) postpone(v Vote) {
+	if p.list = append(p.list, v); p.awaited == nil {
+		p.awaited = map[key]bool{}
+	}
+	for _, id := range v.Step.ratedSpans() {
+		p.awaited[traceKey(id)] = true
+	}
+	if id := v.Step.Evaluations()[v.Index].Response(); id != "" {
+		p.awaited[keyOf(id)] = true
+	}
+	if v.Step.IsScore() && len(v.Step.Links()) == 0 {
+		p.awaited[keyOf(v.Step.ScoredSession())] = true
+	}
+}
+
+// ratedSpans returns the IDs of the spans that a feedback span may refer to.
+func (s *Step) ratedSpans() []string { return append(slices.Clip(s.Links()), s.ParentID()) }
+
+// ratedTurn returns the turn that a feedback span refers to through a link or its parent span. A
+// span without links falls back to the turn in which it was recorded. The result is nil if the turn
+// is unknown.
+func (c *Assembler) ratedTurn(s *Step) *Turn {
+	for _, id := range s.ratedSpans() {
+		t := c.traces[traceKey(id)]
+		if t == nil {
+			continue
+		}
+		switch n := t.spans.get(keyOf(id)); {
+		case n != nil && n.turn != nil:
+			return n.turn
+		case len(t.turns) == 1:
+			return t.turns[0]
+		case n != nil && n.request != nil && n.request.key == keyOf(id) && len(n.request.turns.entries) > 0:
+			turns := n.request.turns.entries
+			return turns[len(turns)-1].value
+		}
+	}
+	if len(s.Links()) > 0 {
+		return nil // the linked turn has not arrived yet
+	}
+	return s.turn
+}

@@ -1,0 +1,220 @@
+package turns
+
+import (
+	"container/list"
+	"slices"
+	"time"
+)
+
+const (
+	// LateSpanWindow is how long a trace remembers its spans after the last span was counted, so
+	// that late spans still find their turn and repeated spans are ignored.
+	LateSpanWindow = 15 * time.Minute
+	// VoteWindow is how long a trace keeps its conversation turns after its last span was counted,
+	// so that user feedback can still be matched to a turn.
+	VoteWindow = 24 * time.Hour
+)
+
+// MemoryLimits limits the memory of a Assembler. The sizes are estimates in bytes.
+type MemoryLimits struct {
+	InGracePeriod int   // number of root spans that wait only for late spans
+	Waiting       int64 // the contents of the spans that are not counted yet
+	Traces        int64 // all traces, without the contents of their spans
+	WithoutTurns  int64 // the part of "traces" for counted traces that contain no turn
+}
+
+var defaultLimits = MemoryLimits{InGracePeriod: 2000, Waiting: 128 << 20, Traces: 128 << 20, WithoutTurns: 16 << 20}
+
+// Estimates of the memory that a trace needs after its spans have been counted.
+const (
+	bytesPerTrace    = 256
+	bytesPerNode     = 256
+	bytesPerSpan     = 32
+	bytesPerTurn     = 512
+	bytesPerResponse = 64
+)
+
+// bytesPerWaitingSpan estimates the memory of the Step and the node of a waiting span.
+const bytesPerWaitingSpan = 512
+
+// retention decides how long traces stay in memory. Each trace is in one of four queues.
+//
+// An open trace is never dropped, because its remaining spans would start a second trace and its
+// turn would be counted twice. If necessary, its spans are counted early instead.
+type retention struct {
+	Limits        MemoryLimits
+	waitingBytes  int64
+	inGracePeriod int
+
+	open         traceQueue // traces with spans that are not counted yet
+	withoutTurns traceQueue // counted traces without a turn, which may still get late spans
+	recent       traceQueue // counted traces with a turn, which may still get late spans
+	finished     traceQueue // traces that are kept only to match user feedback
+}
+
+// Evictions counts the traces that were affected by a memory limit.
+type Evictions struct {
+	WithoutTurns int // dropped traces that contained no turn
+	Finished     int // dropped traces that were kept only to match user feedback
+	Recent       int // dropped traces with a turn that could still have received late spans
+	Open         int // traces whose spans were counted while they were still waiting for a parent span
+}
+
+// retain accounts for a span that starts to wait.
+func (c *Assembler) retain(n *node) {
+	n.size = n.Size() + bytesPerWaitingSpan
+	c.waitingBytes += n.size
+	n.trace.waiting++
+	c.open.put(n.trace)
+}
+
+// release frees the contents of a counted span. Only its key, turn and request are remembered.
+func (c *Assembler) release(n *node) {
+	t := n.trace
+	c.waitingBytes -= n.size
+	if n.missing != nil { // the node stays as a child of a placeholder
+		t.keptNodes += 2
+	} else if n.shared == n {
+		t.keptNodes++
+	}
+	n.Step, n.parent, n.ancestor, n.children, n.missing, n.contents = nil, nil, nil, nil, nil, nil
+	t.spans.put(n.key, n.shared)
+	if t.waiting--; t.waiting > 0 {
+		c.open.put(t)
+		return
+	}
+	t.countedAt = c.now
+	t.spans.shrink()
+	if len(t.turns) == 0 {
+		c.withoutTurns.put(t)
+	} else {
+		c.recent.put(t)
+	}
+}
+
+// expire frees the memory of old traces. After LateSpanWindow, a trace keeps only its turns. After
+// VoteWindow, it is dropped.
+func (c *Assembler) expire() {
+	expired := func(q *traceQueue, window time.Duration) bool {
+		return q.Len() > 0 && q.oldest().countedAt+int64(window) <= c.now
+	}
+	for expired(&c.withoutTurns, LateSpanWindow) {
+		c.drop(c.withoutTurns.oldest())
+	}
+	for expired(&c.recent, LateSpanWindow) {
+		t := c.recent.oldest()
+		t.forgetInnerSpans()
+		c.finished.put(t)
+	}
+	for expired(&c.finished, VoteWindow) {
+		c.drop(c.finished.oldest())
+	}
+}
+
+func (r *retention) tracesExceedLimit() bool {
+	return r.open.size+r.withoutTurns.size+r.finished.size+r.recent.size > r.Limits.Traces
+}
+
+// evict drops counted traces until the limits are met, starting with the least useful traces.
+func (c *Assembler) evict(count *Evictions) {
+	for ; c.withoutTurns.Len() > 0 && (c.withoutTurns.size > c.Limits.WithoutTurns || c.tracesExceedLimit()); count.WithoutTurns++ {
+		c.drop(c.withoutTurns.oldest())
+	}
+	for ; c.finished.Len() > 0 && c.tracesExceedLimit(); count.Finished++ {
+		c.drop(c.finished.oldest())
+	}
+	for ; c.recent.Len() > 0 && c.tracesExceedLimit(); count.Recent++ {
+		c.drop(c.recent.oldest())
+	}
+}
+
+// OverLimit reports whether the open traces exceed a memory limit, so that [Assembler.Complete]
+// counts some of their spans early.
+func (c *Assembler) OverLimit() bool {
+	return c.inGracePeriod > c.Limits.InGracePeriod || c.waitingBytes > c.Limits.Waiting || c.open.size > c.Limits.Traces
+}
+
+// IsEmpty reports whether no trace, turn or vote is left, and no memory is accounted for.
+func (c *Assembler) IsEmpty() bool {
+	for _, q := range []*traceQueue{&c.open, &c.withoutTurns, &c.recent, &c.finished} {
+		if q.Len() != 0 || q.size != 0 {
+			return false
+		}
+	}
+	retained := len(c.traces) + len(c.recentTurns) + len(c.responses)
+	waiting := len(c.deadlines) + len(c.deferred) + c.votes.waiting()
+	return retained+waiting == 0 && c.waitingBytes == 0 && c.inGracePeriod == 0
+}
+
+// takeEarly ends the wait of some spans to free memory, and returns the topmost of them. It first
+// shortens the grace period of complete turns, which is almost harmless and does not count as an
+// eviction. Otherwise, it takes all spans of the trace that has been open the longest.
+func (c *Assembler) takeEarly(count *Evictions) (roots []*node) {
+	if next := c.deadlines[0].due; c.inGracePeriod > c.Limits.InGracePeriod || next <= c.now+int64(GracePeriod-minGracePeriod) {
+		return c.dueRoots(next)
+	}
+	for _, e := range c.open.oldest().spans.entries {
+		if n := e.value; n.scheduled {
+			c.unschedule(n)
+			roots = append(roots, n)
+		}
+	}
+	if slices.ContainsFunc(roots, func(n *node) bool { return !n.isFinalRoot() }) {
+		count.Open++
+	}
+	return roots
+}
+
+func (c *Assembler) drop(t *traceTree) {
+	t.queue.remove(t)
+	delete(c.traces, t.key)
+	c.forgetResponses(t)
+	for _, dropped := range t.turns {
+		of := dropped.conversation
+		if c.recentTurns[of] = slices.DeleteFunc(c.recentTurns[of], func(o *Turn) bool { return o == dropped }); len(c.recentTurns[of]) == 0 {
+			delete(c.recentTurns, of)
+		}
+	}
+}
+
+// forgetInnerSpans keeps only the spans by which user feedback can refer to a turn, and the missing
+// parents that a turn needs for its answer.
+func (t *traceTree) forgetInnerSpans() {
+	var kept smallMap[key, *node]
+	for _, e := range t.spans.entries {
+		if n := e.value; n.key == e.key && (n.turn != nil || n.request != nil || slices.ContainsFunc(n.children, (*node).awaitsParent)) {
+			kept.put(e.key, n)
+		}
+	}
+	kept.shrink()
+	t.spans = kept
+}
+
+// traceQueue is a list of traces, oldest first, with the sum of their estimated sizes.
+type traceQueue struct {
+	list.List
+	size int64
+}
+
+func (q *traceQueue) oldest() *traceTree {
+	t, _ := q.Front().Value.(*traceTree)
+	return t
+}
+
+// put moves a trace to the back of the queue, unless it is in the queue already, and updates its size.
+func (q *traceQueue) put(t *traceTree) {
+	if t.queue != q {
+		if t.queue != nil {
+			t.queue.remove(t)
+		}
+		t.queue, t.element, t.size = q, q.PushBack(t), 0
+	}
+	size := int64(bytesPerTrace + (len(t.spans.entries)+len(t.spans.index))*bytesPerSpan + t.keptNodes*bytesPerNode +
+		len(t.turns)*bytesPerTurn + len(t.responses)*bytesPerResponse + len(t.conversation) + len(t.user))
+	q.size, t.size = q.size+size-t.size, size
+}
+
+func (q *traceQueue) remove(t *traceTree) {
+	q.Remove(t.element)
+	q.size -= t.size
+}

@@ -1,0 +1,208 @@
+package turns
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
+
+// This file matches Langfuse scores to turns. A score names no service, so it takes its bot from its
+// turn. It is not part of the scored trace, so it does not affect how that trace is counted.
+
+const (
+	// sessionScoreDelay is how long a score for a whole session waits before it is matched, so that the
+	// session's last turn has been exported and counted.
+	sessionScoreDelay = 2 * GracePeriod
+	// maxScoredBots limits the number of bots whose conversations are searched for a scored session.
+	maxScoredBots = 1000
+	// maxWithdrawableVotes limits how many of the latest votes can be withdrawn by deleting their score.
+	maxWithdrawableVotes = 10_000
+)
+
+// scoreState holds the scores that have just arrived, and what is needed to match them.
+type scoreState struct {
+	immediate, delayed []Vote // oldest first; the delayed scores name only a session
+	count              uint64 // number of scores and deletions so far
+	bots               map[string]bool
+
+	withdrawable      map[key]Vote // the latest thumbs for each score ID, without the step
+	withdrawableOrder []key        // oldest first
+}
+
+// addScore queues a score or the deletion of a score. It reports whether the score's bot is already
+// known, without which its scale cannot be decided.
+func (c *Assembler) addScore(s *Step) (hasBot bool) {
+	if s.Bot() == span.UnknownService {
+		s.classified = s.WithBot("") // if the score finds no turn either, it is rejected instead of creating a bot
+	}
+	if s.IsSessionScore() {
+		// Several bots can use the same session ID, and the scored turn may not have been counted yet.
+		// The bot is therefore known only when the score is matched.
+		c.votes.scores.add(Vote{Step: s, arrivedAt: c.now, needsScale: true})
+		return false
+	}
+	if t := c.scoredTurn(s); t != nil {
+		s.classified = s.WithBot(t.conversation.bot)
+	}
+	hasBot = s.Bot() != ""
+	c.votes.scores.add(Vote{Step: s, arrivedAt: c.now, needsScale: !hasBot})
+	return hasBot
+}
+
+// decideLateScales decides the scales of the completed scores whose bot was unknown when they arrived.
+func (c *Assembler) decideLateScales(votes []Vote) {
+	var late []*span.Step
+	for _, v := range votes {
+		if v.needsScale {
+			late = append(late, v.Step.classified)
+		}
+	}
+	c.scales.Decide(late)
+}
+
+// Scores returns the completed Langfuse scores that have a bot.
+func (w *Completed) Scores() (steps []*Step) {
+	for _, v := range w.Votes {
+		if s := v.Step; s.IsScore() && !s.IsScoreDeletion() && s.Bot() != "" {
+			steps = append(steps, s)
+		}
+	}
+	return steps
+}
+
+// add queues a score or the deletion of a score.
+func (p *scoreState) add(v Vote) {
+	s := v.Step
+	p.count++
+	v.scoreNumber = p.count
+	if s.IsSessionScore() {
+		p.delayed = append(p.delayed, v)
+	} else {
+		p.immediate = append(p.immediate, v)
+	}
+}
+
+// deadline returns when the next queued score is due to be matched.
+func (p *scoreState) deadline() (at int64, ok bool) {
+	switch {
+	case len(p.immediate) > 0:
+		return p.immediate[0].arrivedAt, true
+	case len(p.delayed) > maxPendingVotes:
+		return p.delayed[len(p.delayed)-1].arrivedAt, true
+	case len(p.delayed) > 0:
+		return p.delayed[0].arrivedAt + int64(sessionScoreDelay), true
+	}
+	return 0, false
+}
+
+// takeDue removes and returns the queued scores that are due to be matched.
+func (p *scoreState) takeDue(now int64) (due []Vote) {
+	due, p.immediate = p.immediate, nil
+	for at, ok := p.deadline(); ok && at <= now; at, ok = p.deadline() {
+		v := p.delayed[0]
+		p.delayed[0], p.delayed, v.arrivedAt = Vote{}, p.delayed[1:], now
+		due = append(due, v)
+	}
+	return due
+}
+
+// rememberBots records the bots that have turns.
+func (p *scoreState) rememberBots(exchanges []*Exchange) {
+	if p.bots == nil {
+		p.bots = map[string]bool{}
+	}
+	for _, e := range exchanges {
+		if len(p.bots) < maxScoredBots {
+			p.bots[e.conversation.bot] = true
+		}
+	}
+}
+
+// matchScore finds the turn of a score or deletion, and prepares v for translation. It
+// reports whether the turn is known.
+func (c *Assembler) matchScore(v *Vote) bool {
+	s, e, id := v.Step, &v.Step.Evaluations()[0], traceKey(v.Step.ID())
+	if s.IsScoreDeletion() {
+		given, ok := c.votes.scores.withdrawable[id]
+		if !ok || given.scoreNumber > v.scoreNumber {
+			return false
+		}
+		v.Turn = given.Turn
+	} else if v.Turn = c.scoredTurn(s); v.Turn == nil {
+		return false
+	}
+	s.classified = s.WithBot(v.Turn.conversation.bot)
+	if !e.ByUser() {
+		s.turn, v.Turn = v.Turn, nil // a vote without a turn is written as an evaluation
+		return true
+	}
+	// Applications reuse a score's ID when the user changes the vote, and the user may change it back.
+	// The time keeps that vote from being deduplicated. If a retry gets a new time because the score has
+	// no timestamp, the exporter still counts the vote once, because repeating a rating has no effect.
+	s.classified = s.WithTimeInID()
+	if thumbs, _, _ := e.Rating(); thumbs == event.Positive || thumbs == event.Negative {
+		c.votes.scores.rememberVote(id, Vote{Turn: v.Turn, scoreNumber: v.scoreNumber})
+	}
+	return true
+}
+
+func (p *scoreState) rememberVote(id key, v Vote) {
+	if p.withdrawable == nil {
+		p.withdrawable = map[key]Vote{}
+	}
+	if _, known := p.withdrawable[id]; !known {
+		p.withdrawableOrder = append(p.withdrawableOrder, id)
+	}
+	if p.withdrawable[id] = v; len(p.withdrawableOrder) > maxWithdrawableVotes {
+		delete(p.withdrawable, p.withdrawableOrder[0])
+		p.withdrawableOrder = p.withdrawableOrder[1:]
+	}
+}
+
+// scoredTurn returns the turn that a score refers to, or nil. A score for a whole trace or session
+// refers to the last turn that started before the score was given.
+func (c *Assembler) scoredTurn(s *Step) *Turn {
+	if len(s.Links()) == 0 {
+		return lastTurnBefore(s.End(), c.sessionTurns(s))
+	}
+	if !s.IsTraceScore() {
+		return c.ratedTurn(s)
+	}
+	t := c.traces[traceKey(s.Links()[0])]
+	if t == nil {
+		return nil
+	}
+	return lastTurnBefore(s.End(), t.turns[max(0, len(t.turns)-maxRecentTurns):])
+}
+
+// sessionTurns returns the recent turns of the session that a score names. If the score's bot has no
+// such session, the result has the turns of all bots that do.
+func (c *Assembler) sessionTurns(s *Step) (turns []*Turn) {
+	id := s.ScoredSession()
+	if own := c.recentTurns[conversation{s.Bot(), id}]; own != nil {
+		return own
+	}
+	for bot := range c.votes.scores.bots {
+		turns = append(turns, c.recentTurns[conversation{bot, id}]...)
+	}
+	return turns
+}
+
+// lastTurnBefore returns the last turn that started by the given time. If all turns started later, the
+// clocks of the senders differ, so it returns the first turn. It returns nil if there are no turns.
+func lastTurnBefore(at uint64, turns []*Turn) *Turn {
+	if len(turns) == 0 {
+		return nil
+	}
+	turns = slices.SortedFunc(slices.Values(turns), func(a, b *Turn) int {
+		return cmp.Or(cmp.Compare(a.start, b.start), cmp.Compare(a.id, b.id))
+	})
+	for _, t := range slices.Backward(turns) {
+		if t.start <= at {
+			return t
+		}
+	}
+	return turns[0]
+}

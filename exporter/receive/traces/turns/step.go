@@ -1,0 +1,52 @@
+package turns
+
+import (
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/dedup"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
+
+// classified names the embedded result of classification.
+type classified = span.Step
+
+// Step is a classified span together with its place in a conversation.
+type Step struct {
+	*classified
+	// chat and user start as the span's own IDs. A span without them can adopt the IDs of related spans.
+	chat, user identifier
+
+	nearestChat   string
+	turn          *Turn
+	ranTools      []string
+	strayHandover bool
+	merged        *dedup.Step
+}
+
+// identifier is a conversation ID or user ID, and the attribute that provides it.
+type identifier struct{ id, attribute string }
+
+func newStep(classified *span.Step) *Step {
+	s := &Step{classified: classified}
+	s.chat.id, s.chat.attribute = s.Conversation()
+	s.user.id, s.user.attribute = s.UserID()
+	return s
+}
+
+// Deduplicated returns the step as [Completed.Remember] has related it to other spans. Scores and deferred answers have no relations.
+func (s *Step) Deduplicated() *dedup.Step {
+	if s.merged == nil {
+		return dedup.Alone(s.classified)
+	}
+	return s.merged
+}
+
+// Turn returns the turn that the span belongs to, or nil.
+func (s *Step) Turn() *Turn { return s.turn }
+
+// NearestChat returns the own or adopted conversation ID of the span or its nearest ancestor, or "".
+func (s *Step) NearestChat() string { return s.nearestChat }
+
+// RanTools returns the tools without spans that ran before this LLM call, according to its messages.
+func (s *Step) RanTools() []string { return s.ranTools }
+
+// IsStrayHandover reports whether the step calls a handover tool outside any turn, so that no handover is counted.
+func (s *Step) IsStrayHandover() bool { return s.strayHandover }

@@ -1,0 +1,63 @@
+package turns
+
+import "time"
+
+// Wait describes the spans of one service that wait for a parent span.
+type Wait struct {
+	Traces  int
+	Longest time.Duration
+	// Repeated is set if several traces of one conversation wait. The user has then written again, so the earlier turn has probably ended.
+	Repeated bool
+}
+
+const (
+	// minReportedWait leaves out most spans whose parent arrives with the next batch.
+	minReportedWait = 4 * time.Second
+	// maxWaitSearch limits the number of spans that one call of Waits visits.
+	maxWaitSearch = 20_000
+)
+
+// Waits returns, by service, the spans that are waiting for a parent span at the given time in Unix nanoseconds. It leaves out spans that
+// would not produce any event. If very many spans wait, it examines only some of them.
+func (c *Assembler) Waits(now int64) map[string]Wait {
+	type source struct {
+		conversation
+		scope string // two instrumentations may report one turn in two traces
+	}
+	waits, seen, sources := map[string]Wait{}, map[*traceTree]bool{}, map[source]bool{}
+	budget := maxWaitSearch
+	for _, n := range c.deadlines {
+		if budget--; budget < 0 {
+			break
+		}
+		waited := time.Duration(now - n.firstArrivalAt)
+		if waited < minReportedWait || n.isFinalRoot() || !n.mayProduceEvents(&budget) {
+			continue
+		}
+		w := waits[n.Bot()]
+		if w.Longest = max(w.Longest, waited); !seen[n.trace] {
+			of := source{conversation{n.Bot(), n.trace.conversation}, n.Scope()}
+			w.Traces, w.Repeated = w.Traces+1, w.Repeated || of.id != "" && sources[of]
+			seen[n.trace], sources[of] = true, true
+		}
+		waits[n.Bot()] = w
+	}
+	return waits
+}
+
+// mayProduceEvents reports whether a waiting span or one of its descendants is relevant to the metrics. Each span that it visits reduces
+// the budget.
+func (n *node) mayProduceEvents(budget *int) bool {
+	if *budget--; *budget < 0 || n.Step == nil || n.counted {
+		return false
+	}
+	if n.IsActivity() || n.canStartTurn() {
+		return true
+	}
+	for _, child := range n.children {
+		if child.mayProduceEvents(budget) {
+			return true
+		}
+	}
+	return false
+}
