@@ -31,6 +31,8 @@ import (
 //     other work is counted first and is in another trace, the number of messages is still correct,
 //     but that work determines the user, the time and the outcome of the reply.
 //  8. Any other span starts a turn.
+//
+// The rules are frozen. TestTurnRules in package traces names the software that needs each of them.
 
 const (
 	// minUserPause is the shortest time in which a user can read a reply and write again. A span
