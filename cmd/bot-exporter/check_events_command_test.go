@@ -95,7 +95,7 @@ func TestCheckExplainsEachSpanOfSavedTraces(t *testing.T) {
 		return string(b)
 	}
 	framed := func(text string) string { return string(binary.BigEndian.AppendUint32(nil, uint32(len(text)))) + text }
-	const firstSpan = `span 1, "chat" from a: bot.llm.called {"bot":"shop","channel":"web","duration":0.1,"model":"m","operation":"chat","provider":"unknown"}` + "\n"
+	const firstSpan = `span 1, "chat" from a: bot.llm.called {"bot":"shop","channel":"web","provider":"unknown","model":"m","duration":0.1}` + "\n"
 	const secondSpan = `span 2, "chat" from a: ignored because gen_ai.operation.name is create_agent, which is not an LLM call, tool call, agent run or evaluation` + "\n"
 	for name, c := range map[string]struct{ input, want string }{
 		"JSON":            {one, firstSpan},

@@ -115,7 +115,7 @@ func TestInvalidSpanYieldsPartialSuccess(t *testing.T) {
 	archive, err := txtar.ParseFile("testdata/wrapped.txtar")
 	require.NoError(t, err)
 	request := strings.Replace(string(archive.Files[0].Data), `"spanId": "000000000000000f"`, `"spanId": ""`, 1)
-	const why = `span \"x\": missing_field: id is absent; it must be a string of 1 to 128 bytes, not blank`
+	const why = `span \"x\": missing_field: id is \"\"; it must be a string of 1 to 128 bytes, not blank`
 	resp := r.post("/v1/traces", request, "Content-Type", jsonType)
 	require.Equal(t, http.StatusOK, resp.Code)
 	require.JSONEq(t, `{"partialSuccess": {"rejectedSpans": "1", "errorMessage": "`+why+`"}}`, resp.Body.String())
@@ -176,6 +176,9 @@ func (r *receiver) normalizedEvents() string {
 			delete(d, name)
 		}
 		d["type"] = strings.TrimPrefix(e.Type, "bot.")
+		if d["type"] == "llm.called" && d["operation"] == nil {
+			d["operation"] = "chat" // the default is not encoded
+		}
 		if d["error"] != nil {
 			d["error"] = true
 		}

@@ -48,7 +48,7 @@ func TestEveryReasonForNoEventIsExplained(t *testing.T) {
 		"c":     "ignored because gen_ai.operation.name is create_agent, which is not an LLM call, tool call, agent run or evaluation",
 		"d":     "ignored because the span has a model name but no operation, token counts or error",
 		"http":  "ignored because the span has no attribute that identifies its operation, such as gen_ai.operation.name",
-		"e":     `span "ask": missing_field: id is absent; it must be a string of 1 to 128 bytes, not blank`,
+		"e":     `span "ask": missing_field: id is ""; it must be a string of 1 to 128 bytes, not blank`,
 		"f":     "",
 	}, fates)
 	require.Equal(t, []string{

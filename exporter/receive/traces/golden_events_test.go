@@ -1,6 +1,7 @@
 package traces
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"maps"
@@ -34,14 +35,17 @@ func formatEvent(payload []byte) string {
 	if err := json.Unmarshal(payload, &e); err != nil {
 		return err.Error()
 	}
+	if e.Type == "bot.csat.submitted" && e.Data["scale"] == nil {
+		e.Data["scale"] = event.DefaultScale // the default is not encoded
+	}
 	words := []string{e.Time.Format("15:04:05.000"), strings.TrimPrefix(e.Type, "bot.")}
 	for _, name := range slices.Sorted(maps.Keys(e.Data)) {
 		v := e.Data[name]
 		switch of := v.(type) {
 		case map[string]any: // an agent
 			v = fmt.Sprint(of["name"], "/", of["id"])
-			if of["kind"] != nil {
-				v = fmt.Sprint(of["kind"], " ", v)
+			if strings.HasPrefix(e.Type, "bot.agent.") {
+				v = fmt.Sprint(cmp.Or(of["kind"], "agent"), " ", v)
 			}
 		case float64:
 			v = fmt.Sprintf("%.6g", of)

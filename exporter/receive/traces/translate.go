@@ -1,10 +1,10 @@
 package traces
 
 import (
+	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
@@ -23,7 +23,16 @@ type Translator struct {
 	// These fields are reused between events.
 	decoder           *event.Decoder
 	event             event.Event
+	buffer            []byte
 	source, sourceBot string
+}
+
+// prepare allocates the reused fields, unless they exist.
+func (t *Translator) prepare() {
+	if t.decoder == nil {
+		t.decoder = event.NewDecoder(t.Config)
+		t.buffer = make([]byte, 0, 1<<10)
+	}
 }
 
 // Memory holds what a receiver has learned from earlier requests. The zero value is ready to use, and it is safe for concurrent use.
@@ -73,113 +82,86 @@ func (t *Translator) writeEvaluation(s *Step, i int) bool {
 		t.Reject(s, why, fmt.Sprintf("span %q: %s", s.Name(), problem))
 		return false
 	}
-	d := eventData{evaluator: e.Name(), label: e.Label(), score: e.Score()}
-	return t.writeStepEvent(s, event.EvaluationGiven, fmt.Sprintf("/evaluation/%d", i), s.End(), d)
+	given := event.Event{Kind: event.EvaluationGiven, Evaluator: e.Name(), Label: e.Label()}
+	given.Grade, given.HasGrade = billionths(e.Score())
+	return t.writeStepEvent(s, fmt.Sprintf("/evaluation/%d", i), s.End(), &given)
 }
 
 // writeActivity emits the events for an LLM call, tool call or agent run, and reports whether they
 // were valid.
 func (t *Translator) writeActivity(s *Step) bool {
-	d := eventData{err: s.ReportedError(), duration: s.seconds(), agent: s.actingAgent()}
+	var e event.Event
 	switch s.Kind() {
-	case event.LLMCalled:
-		s.addLLMFields(&d)
-	case event.ToolCalled:
-		d.tool = span.ToolOf(s)
 	case event.AgentFinished:
-		agent := &agentRef{span.ShortenID(cmp.Or(s.Text(span.AgentID), span.AgentOf(s))), span.AgentOf(s), s.AgentKind().String()}
-		if !t.writeStepEvent(s, event.AgentTriggered, "/start", s.Start(), eventData{agent: agent}) {
-			return false // the remaining events would be invalid for the same reason
-		}
-		if s.HasOwnCalls() {
-			s.addLLMFields(&d)
-			d.operation = event.OperationChat.String()
-			t.writeStepEvent(s, event.LLMCalled, "/call", s.End(), d)
-		}
-		d = eventData{agent: agent, result: event.Success.String()}
-		if s.ErrorName() != "" {
-			d.result = event.Failed.String()
-		}
+		return t.writeAgentRun(s)
+	case event.LLMCalled:
+		s.fillLLMCall(&e)
+	case event.ToolCalled:
+		s.fillToolCall(&e)
 	}
-	return t.writeStepEvent(s, s.Kind(), "", cmp.Or(s.End(), s.Start()), d)
+	return t.writeStepEvent(s, "", cmp.Or(s.End(), s.Start()), &e)
 }
 
-// actingAgent returns the step's own agent, or else the nearest enclosing agent. It returns nil if
-// there is none.
-func (s *Step) actingAgent() *agentRef {
-	o := s.Step
-	for range span.MaxLevels {
-		name, id := span.TruncateName(o.Text(span.AgentName)), span.ShortenID(o.Text(span.AgentID))
-		if o.Kind() == event.AgentFinished && o.AgentKind() == event.KindAgent {
-			name = span.AgentOf(o)
-		}
-		if name+id != "" {
-			return &agentRef{id: cmp.Or(id, name), name: cmp.Or(name, id)}
-		}
-		if o = o.Parent(); o == nil {
-			break
-		}
+func (t *Translator) writeAgentRun(s *Step) bool {
+	name := span.AgentOf(s)
+	agent := event.Agent{ID: span.ShortenID(cmp.Or(s.Text(span.AgentID), name)), Name: name, Kind: s.AgentKind()}
+	if !t.writeStepEvent(s, "/start", s.Start(), &event.Event{Kind: event.AgentTriggered, Agent: agent}) {
+		return false // the remaining events would be invalid for the same reason
 	}
-	return nil
+	if s.HasOwnCalls() {
+		var call event.Event
+		s.fillLLMCall(&call)
+		t.writeStepEvent(s, "/call", s.End(), &call)
+	}
+	finished := event.Event{Kind: event.AgentFinished, Agent: agent, Result: event.Success}
+	if s.ErrorName() != "" {
+		finished.Result = event.Failed
+	}
+	return t.writeStepEvent(s, "", cmp.Or(s.End(), s.Start()), &finished)
 }
 
-// addLLMFields fills in the event fields that describe an LLM call.
-func (s *Step) addLLMFields(d *eventData) {
-	d.operation = s.Operation().String()
-	d.model = cmp.Or(span.TruncateModel(span.ModelOf(s)), "unknown")
-	d.provider = span.ProviderOf(s, d.model)
-	u := s.Usage()
-	d.inputTokens, d.outputTokens, d.cacheRead, d.cacheWrite, d.reasoning = u.Input, u.Output, u.CacheRead, u.CacheWrite, u.Reasoning
-	if d.cost = optional(s.Amount(span.Cost)); d.cost != nil && *d.cost == 0 && (span.HasTokens(s) || s.ErrorName() == "") {
-		d.cost = nil // a zero cost means that the sender does not know the price
-	}
-	d.firstChunk = optional(s.Amount(span.FirstChunk))
-	if ms, ok := s.Amount(span.FirstChunkMillis); ok {
-		d.firstChunk = &[]float64{ms / 1000}[0]
-	}
-}
-
-// seconds returns the step's duration, or nil if a timestamp is missing or the duration exceeds the
-// event schema's limit.
-func (s *Step) seconds() *float64 {
-	d := s.Duration().Seconds()
-	return optional(d, s.Start() != 0 && s.Start() <= s.End() && d <= event.MaxSeconds)
-}
-
-// writeStepEvent emits an event about a step and reports whether it was valid.
-func (t *Translator) writeStepEvent(s *Step, kind event.Kind, suffix string, at uint64, d eventData) bool {
-	d.bot, d.env, d.channel, d.chat = s.Bot(), s.environment(), cmp.Or(s.Channel(), "web"), s.chatID()
-	if s.turn != nil {
-		d.channel = s.turn.Origin().Channel
+// writeStepEvent emits an event about a step and reports whether it was valid. The event's ID is the span's ID with the suffix.
+func (t *Translator) writeStepEvent(s *Step, suffix string, at uint64, e *event.Event) bool {
+	e.Bot = s.Bot()
+	e.Env = s.environment()
+	e.Channel = cmp.Or(s.Channel(), "web")
+	e.Chat = s.chatID()
+	e.Segment = s.eventSegment()
+	if s.InTurn() {
 		at = s.turn.Corrected(at)
+		origin := s.turn.Origin()
+		e.Channel = origin.Channel
+		if origin.Bot == e.Bot {
+			e.Version = origin.Version
+		}
 	}
-	if s.turn != nil && s.turn.Origin().Bot == s.Bot() {
-		d.version = s.turn.Origin().Version
+	if e.Version == "" && e.Kind != event.EvaluationGiven { // an evaluator is often a service with its own version
+		e.Version = s.BotVersion()
 	}
-	if d.version == "" && kind != event.EvaluationGiven { // an evaluator is often a service with its own version
-		d.version = s.BotVersion()
+	if e.Kind == event.AgentTriggered || e.Kind == event.AgentFinished { // agent events require a chat
+		e.Chat = cmp.Or(e.Chat, s.Trace())
 	}
-	if d.chat == "" && (kind == event.AgentTriggered || kind == event.AgentFinished) { // agent events require a chat, so use the trace ID
-		d.chat, _, _ = strings.Cut(s.ID(), "/")
+	if s.ID() != "" { // an empty ID must stay empty so that validation rejects it
+		e.ID = s.ID() + suffix
 	}
-	d.segment = s.eventSegment()
-	id := s.ID()
-	if id != "" { // an empty ID must stay empty so that validation rejects it
-		id += suffix
-	}
-	return t.writeEvent(s, kind, id, at, d)
+	return t.writeEvent(s, at, e)
 }
 
 // writeEvent encodes and validates an event, passes it to Emit or Reject, and reports whether it
 // was valid.
-func (t *Translator) writeEvent(s *Step, kind event.Kind, id string, at uint64, d eventData) bool {
-	if t.source == "" || t.sourceBot != d.bot {
-		t.source, t.sourceBot = span.ShortenID("/opentelemetry/"+d.bot), d.bot
+func (t *Translator) writeEvent(s *Step, at uint64, e *event.Event) bool {
+	t.prepare()
+	if t.source == "" || t.sourceBot != e.Bot {
+		t.source = span.ShortenID("/opentelemetry/" + e.Bot)
+		t.sourceBot = e.Bot
 	}
-	payload := d.marshal(id, t.source, cmp.Or(t.TypePrefix, event.DefaultTypePrefix)+kind.String(), at)
-	if t.decoder == nil {
-		t.decoder = event.NewDecoder(t.Config)
-	}
+	t.event = *e // encoding a copy keeps e on the caller's stack
+	t.event.Source = t.source
+	t.event.Time = int64(at)
+	t.event.HasTime = at != 0
+	t.buffer = t.event.AppendJSON(t.buffer[:0], t.TypePrefix)
+	payload := bytes.Clone(t.buffer)
+
 	t.event = event.Event{}
 	reject, invalid := errors.AsType[*event.Reject](t.decoder.Decode(nil, payload, &t.event))
 	if !invalid {

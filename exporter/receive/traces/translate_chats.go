@@ -10,114 +10,161 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
+// These ranks order the events of a turn that have the same timestamp.
+const (
+	rankUserMessage = iota
+	rankWork
+	rankAnswer
+	rankVote
+)
+
+// position orders events with the same timestamp, so that one turn's reply comes before the next turn's user message.
+type position struct {
+	turnStart uint64
+	rank      int
+}
+
+// pendingEvent is a valid event that waits to be sorted.
+type pendingEvent struct {
+	position
+	step    *Step
+	event   event.Event
+	payload []byte
+}
+
+// turnWriter collects the events of completed turns.
+type turnWriter struct {
+	*Translator
+	next    position // of the events that are written next
+	pending []*pendingEvent
+}
+
 // TranslateCompleted converts completed turns and their spans into events, and emits the events in
 // chronological order.
-func (t *Translator) TranslateCompleted(w *turns.Completed, memory *Memory) []*Step {
-	type pendingEvent struct {
-		step      *Step
-		event     event.Event
-		payload   []byte
-		turnStart uint64
-		rank      int // orders the events of a turn that have the same timestamp
+func (t *Translator) TranslateCompleted(completed *turns.Completed, memory *Memory) []*Step {
+	completed.Deduplicate(&memory.Deduplicator)
+
+	w := t.newTurnWriter()
+	steps := make([]*Step, len(completed.Steps))
+	for i, s := range completed.Steps {
+		steps[i] = assembledStep(s)
+		w.writeWork(steps[i])
 	}
-	var (
-		all       []*pendingEvent
-		turnStart uint64
-		rank      = 1
-	)
-	if t.decoder == nil {
-		t.decoder = event.NewDecoder(t.Config)
+	for _, h := range completed.Handovers {
+		w.writeHandover(h)
 	}
-	sorted := Translator{Config: t.Config, Reject: t.Reject, decoder: t.decoder, Emit: func(s *Step, e *event.Event, payload []byte) {
-		all = append(all, &pendingEvent{s, *e, payload, turnStart, rank})
-	}}
-	w.Deduplicate(&memory.Deduplicator)
-	steps := make([]*Step, 0, len(w.Steps))
-	for _, assembled := range w.Steps {
-		s := assembledStep(assembled)
-		steps = append(steps, s)
-		turnStart = s.turnStart()
-		sorted.write(s)
-		for i, tool := range assembled.RanTools() {
-			sorted.writeStepEvent(s, event.ToolCalled, "/tool/"+strconv.Itoa(i), s.Start(), eventData{tool: tool, agent: s.actingAgent()})
+	for _, v := range completed.Votes {
+		w.writeVote(v)
+	}
+	for _, e := range completed.Exchanges {
+		if e.Asked {
+			w.writeUserMessage(e)
+		}
+		if e.Answered {
+			w.writeAnswer(e)
 		}
 	}
-	for _, h := range w.Handovers {
-		// Report the handover as a support ticket, because traces never show whether a human agent
-		// joined the chat.
-		turnStart = h.Turn.Start()
-		sorted.writeTurnEvent(h.Turn, h.Step, event.HandoverRequested, h.Turn.ID()+"/human", h.At, eventData{via: event.ViaTicket.String()})
-	}
-	rank = 3
-	for _, v := range w.Votes {
-		if turnStart = assembledStep(v.Step).turnStart(); v.Turn != nil {
-			turnStart = v.Turn.Start()
-		}
-		sorted.writeVote(v)
-	}
-	for _, e := range w.Exchanges {
-		who := eventData{user: e.UserID(), language: span.TruncateName(e.Language)}
-		if turnStart = e.Start(); e.IsVoice() {
-			who.input = event.InputVoice.String()
-		}
-		if rank = 0; e.Asked {
-			sorted.writeTurnEvent(e.Turn, e.Step, event.MessageUser, e.ID()+"/user", e.AskedAt, who)
-		}
-		if rank = 2; e.Answered {
-			answer := eventData{message: e.ID()}
-			if e.Agent != nil {
-				answer.agent = assembledStep(e.Agent).actingAgent()
-			}
-			sorted.writeTurnEvent(e.Turn, e.Step, event.MessageBot, e.ID()+"/bot", e.AnsweredAt, answer)
-		}
-	}
-	slices.SortStableFunc(all, func(a, b *pendingEvent) int {
+
+	slices.SortStableFunc(w.pending, func(a, b *pendingEvent) int {
 		return cmp.Or(cmp.Compare(a.event.Time, b.event.Time), cmp.Compare(a.turnStart, b.turnStart), cmp.Compare(a.rank, b.rank))
 	})
-	for _, p := range all {
+	for _, p := range w.pending {
 		t.Emit(p.step, &p.event, p.payload)
 	}
-	for _, score := range w.Scores() {
+	for _, score := range completed.Scores() {
 		steps = append(steps, assembledStep(score))
 	}
 	return steps
 }
 
-// turnStart returns the start time of the step's conversation turn, or of the step itself if it has
-// no turn. It is a sort key for events with equal timestamps, so that one turn's reply comes before
-// the next turn's user message.
+func (t *Translator) newTurnWriter() *turnWriter {
+	t.prepare()
+	w := &turnWriter{Translator: new(*t)}
+	w.Emit = func(s *Step, e *event.Event, payload []byte) {
+		w.pending = append(w.pending, &pendingEvent{w.next, s, *e, payload})
+	}
+	return w
+}
+
+// turnStart returns the start time of the step's turn, or of the step itself if it has no turn.
 func (s *Step) turnStart() uint64 {
-	if s.turn == nil {
+	if !s.InTurn() {
 		return s.Start()
 	}
 	return s.turn.Start()
 }
 
-// writeTurnEvent emits an event about a turn, and attributes it to the step s.
-func (t *Translator) writeTurnEvent(of *turns.Turn, s *turns.Step, kind event.Kind, id string, at uint64, d eventData) {
-	from := of.Origin()
-	d.bot, d.env, d.channel, d.chat = from.Bot, from.Environment, from.Channel, of.ChatID()
-	d.version, d.segment = from.Version, cmp.Or(of.EventSegment(), d.segment)
-	t.writeEvent(assembledStep(s), kind, id, of.Corrected(at), d)
-}
-
-// writeVote emits the event for a user's rating: feedback for thumbs up or down, or CSAT for a
-// score on a scale. It emits an evaluation event instead if the rated turn is unknown or the value
-// cannot be interpreted.
-func (t *Translator) writeVote(v turns.Vote) {
-	thumbs, score, scale := v.Step.Evaluations()[v.Index].Rating()
-	switch {
-	case v.Turn == nil || thumbs == 0 && score == 0:
-		t.writeEvaluation(assembledStep(v.Step), v.Index)
-	case score > 0:
-		t.writeVoteEvent(v, event.CSATSubmitted, eventData{surveyScore: float64(score), scale: float64(scale)})
-	default:
-		t.writeVoteEvent(v, event.FeedbackGiven, eventData{message: v.Turn.ID(), rating: thumbs.String()})
+// writeWork writes the events of a span, and of the tools that only its messages show.
+func (w *turnWriter) writeWork(s *Step) {
+	w.next = position{s.turnStart(), rankWork}
+	w.write(s)
+	for i, tool := range s.assembled.RanTools() {
+		e := event.Event{Kind: event.ToolCalled, Tool: tool, Agent: s.actingAgent()}
+		w.writeStepEvent(s, "/tool/"+strconv.Itoa(i), s.Start(), &e)
 	}
 }
 
-func (t *Translator) writeVoteEvent(v turns.Vote, kind event.Kind, d eventData) {
-	d.user = v.Turn.UserID()
-	d.segment = v.Step.Deduplicated().NearestSegment().String() // used only if the rated turn has no segment
-	t.writeTurnEvent(v.Turn, v.Step, kind, v.Step.ID()+"/vote", v.Step.End(), d)
+// writeHandover reports a handover as a support ticket, because traces never show whether a human agent joined the chat.
+func (w *turnWriter) writeHandover(h turns.Handover) {
+	w.next = position{h.Turn.Start(), rankWork}
+	e := event.Event{Kind: event.HandoverRequested, ID: h.Turn.ID() + "/human", Via: event.ViaTicket}
+	w.writeTurnEvent(h.Turn, assembledStep(h.Step), h.At, &e)
+}
+
+func (w *turnWriter) writeUserMessage(x *turns.Exchange) {
+	w.next = position{x.Start(), rankUserMessage}
+	e := event.Event{Kind: event.MessageUser, ID: x.ID() + "/user", User: x.UserID(), Language: span.TruncateName(x.Language)}
+	if x.IsVoice() {
+		e.Input = event.InputVoice
+	}
+	w.writeTurnEvent(x.Turn, assembledStep(x.Step), x.AskedAt, &e)
+}
+
+func (w *turnWriter) writeAnswer(x *turns.Exchange) {
+	w.next = position{x.Start(), rankAnswer}
+	e := event.Event{Kind: event.MessageBot, ID: x.ID() + "/bot", Message: x.ID()}
+	if x.Agent != nil {
+		e.Agent = assembledStep(x.Agent).actingAgent()
+	}
+	w.writeTurnEvent(x.Turn, assembledStep(x.Step), x.AnsweredAt, &e)
+}
+
+// writeVote writes the event for a user's rating: feedback for thumbs up or down, or CSAT for a
+// score on a scale. It writes an evaluation event instead if the rated turn is unknown or the value
+// cannot be interpreted.
+func (w *turnWriter) writeVote(v turns.Vote) {
+	s := assembledStep(v.Step)
+	if v.Turn == nil {
+		w.next = position{s.turnStart(), rankVote}
+		w.writeEvaluation(s, v.Index)
+		return
+	}
+	w.next = position{v.Turn.Start(), rankVote}
+	var e event.Event
+	thumbs, score, scale := s.Evaluations()[v.Index].Rating()
+	switch {
+	case score > 0:
+		e = event.Event{Kind: event.CSATSubmitted, Score: uint8(score), Scale: uint8(scale)}
+	case thumbs != event.Unrated:
+		e = event.Event{Kind: event.FeedbackGiven, Message: v.Turn.ID(), Rating: thumbs}
+	default:
+		w.writeEvaluation(s, v.Index)
+		return
+	}
+	e.ID = s.ID() + "/vote"
+	e.User = v.Turn.UserID()
+	e.Segment = s.NearestSegment().String() // used only if the rated turn has no segment
+	w.writeTurnEvent(v.Turn, s, s.End(), &e)
+}
+
+// writeTurnEvent writes an event about a turn, and attributes it to the step s.
+func (w *turnWriter) writeTurnEvent(turn *turns.Turn, s *Step, at uint64, e *event.Event) {
+	origin := turn.Origin()
+	e.Bot = origin.Bot
+	e.Env = origin.Environment
+	e.Channel = origin.Channel
+	e.Version = origin.Version
+	e.Chat = turn.ChatID()
+	e.Segment = cmp.Or(turn.EventSegment(), e.Segment)
+	w.writeEvent(s, turn.Corrected(at), e)
 }

@@ -14,6 +14,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
 //go:embed needs.json
@@ -72,6 +73,9 @@ func (s *Tracker) Add(e *event.Event) {
 func (s *Tracker) AddExplicitDefaults(e *event.Event, payload []byte) {
 	s.unmet = slices.DeleteFunc(s.unmet, func(n need) bool {
 		return n.Kind == e.Kind.String() && slices.ContainsFunc(n.fields, func(f event.Field) bool {
+			if f.Default != 0 && strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) { // the receiver never encodes a default
+				return true
+			}
 			// In binary mode, the payload is the event's data.
 			return f.Default != 0 && bytes.Contains(payload, []byte(`"`+f.Name+`"`)) &&
 				(hasValue(payload, f.Path()) || hasValue(payload, strings.TrimPrefix(f.Path(), "data.")))

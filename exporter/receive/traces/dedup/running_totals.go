@@ -34,10 +34,17 @@ func markSpringSums(steps []*Step) {
 	}
 }
 
-// Usage returns the token counts of an LLM call, without those of an earlier call that the span includes.
-func (s *Step) Usage() span.Usage {
+// Usage returns the token counts of an LLM call, without the tokens of an earlier call that the span includes.
+func (s *Step) Usage() event.Tokens {
+	tokens := span.UsageOf(s)
 	if s.sumOf == nil {
-		return span.UsageOf(s)
+		return tokens
 	}
-	return span.UsageOf(s).Minus(span.UsageOf(s.sumOf))
+	earlier := span.UsageOf(s.sumOf)
+	tokens.Input -= min(tokens.Input, earlier.Input)
+	tokens.Output -= min(tokens.Output, earlier.Output)
+	tokens.CacheRead -= min(tokens.CacheRead, earlier.CacheRead)
+	tokens.CacheWrite -= min(tokens.CacheWrite, earlier.CacheWrite)
+	tokens.Reasoning -= min(tokens.Reasoning, earlier.Reasoning)
+	return tokens
 }

@@ -1,6 +1,7 @@
 package span_test
 
 import (
+	"cmp"
 	"fmt"
 	"maps"
 	"slices"
@@ -90,13 +91,16 @@ func TestEveryOperationProducesItsEvent(t *testing.T) {
 				seen[attribute+"="+value] = true
 				e := eventOf(t, attrMap{"name": value + " x", attribute: value, "gen_ai.agent.name": "x"})
 				have := []string{strings.TrimPrefix(e.Type, "bot.")}
+				if e.Type == "bot.llm.called" && e.Data["operation"] == nil {
+					have = append(have, "chat") // the default is not encoded
+				}
 				for _, name := range []string{"operation", "tool"} {
 					if v := e.Data[name]; v != nil {
 						have = append(have, fmt.Sprint(v))
 					}
 				}
 				if agent, ok := e.Data["agent"].(map[string]any); ok && e.Type == "bot.agent.finished" {
-					have = append(have, fmt.Sprint(agent["kind"], " ", agent["name"]))
+					have = append(have, fmt.Sprint(cmp.Or(agent["kind"], "agent"), " ", agent["name"]))
 				}
 				require.Equal(t, want, strings.Join(have, " "), "%s=%s", attribute, value)
 			}

@@ -67,7 +67,7 @@ func TestTrailingScopeDecidesHowCachedTokensCount(t *testing.T) {
 	require.NoError(t, err)
 	var s Step
 	s.recognize(spans[0], Path{})
-	require.Equal(t, new(150.0), UsageOf(&s).Input)
+	require.Equal(t, uint64(150), UsageOf(&s).Input)
 }
 
 func TestRepeatedProtobufMessagesAreMerged(t *testing.T) {

@@ -31,7 +31,8 @@ func interpretScore(t *testing.T, fields string) string {
 	case score.IsVote:
 		return thumbs.String()
 	case e.hasScore():
-		return fmt.Sprint("evaluation ", *e.Score())
+		value, _ := e.Score()
+		return fmt.Sprint("evaluation ", value)
 	}
 	return "evaluation " + e.label
 }

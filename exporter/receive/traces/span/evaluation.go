@@ -187,11 +187,14 @@ func (e *Evaluation) hasScore() bool {
 	return e.hasValue && least <= e.value && e.value <= most
 }
 
-// Score returns the score on a scale from 0 to 1, or nil if there is no usable score.
-func (e *Evaluation) Score() *float64 {
+// Score returns the score on a scale from 0 to 1, and whether there is a usable score.
+func (e *Evaluation) Score() (float64, bool) {
+	if !e.hasScore() {
+		return 0, false
+	}
 	least, most := e.scoreRange()
 	// Halving keeps the differences finite for any range.
-	return number((e.value/2-least/2)/(most/2-least/2), e.hasScore())
+	return (e.value/2 - least/2) / (most/2 - least/2), true
 }
 
 // Problem explains why nothing of an evaluation with a score can be counted. It returns "" if the score or the label counts.

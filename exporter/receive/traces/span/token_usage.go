@@ -8,53 +8,40 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
-// Usage holds the token counts of an LLM call as the event schema defines them: input includes
-// cached tokens, and output includes reasoning tokens.
-type Usage struct{ Input, Output, CacheRead, CacheWrite, Reasoning *float64 }
-
 // UsageOf returns the step's token counts, corrected for providers that leave cached tokens out of
 // the input count or reasoning tokens out of the output count. Cached tokens are added to the input
 // in three cases: the span's total shows that they are missing, they exceed the input, or
 // the instrumentation is known to exclude them. Otherwise, if the total exceeds input plus output,
 // the difference is added to the output as reasoning tokens. For embeddings, the total stands in for
 // a missing input count.
-func UsageOf(v View) Usage {
+func UsageOf(v View) event.Tokens {
 	s := v.step()
 	in, knowsIn := v.Amount(InputTokens)
 	out, knowsOut := v.Amount(OutputTokens)
-	read, knowsRead := v.Amount(CacheRead)
-	written, knowsWritten := v.Amount(CacheWrite)
-	thoughts, knowsThoughts := v.Amount(Reasoning)
+	read, _ := v.Amount(CacheRead)
+	written, _ := v.Amount(CacheWrite)
+	thoughts, _ := v.Amount(Reasoning)
 	if !knowsIn && !knowsOut && s.operation == event.OperationEmbeddings {
 		in, knowsIn = v.Amount(TotalTokens)
 	}
-	all := s.total()
 	cached := read + written
-	switch missing := all - in - out; {
+	missing := s.total() - in - out
+	switch {
 	case cached > 0 && thoughts > 0 && missing == cached+thoughts:
-		in, out = in+cached, out+thoughts
+		in += cached
+		out += thoughts
 	case missing > 0 && missing == cached, cached > in, s.inputExcludesCache(v.Text(Provider)):
-		in, knowsIn = in+cached, true
+		in += cached
 	case missing > 0 && knowsIn && knowsOut:
-		out, thoughts, knowsThoughts = out+missing, max(thoughts, missing), true
+		out += missing
+		thoughts = max(thoughts, missing)
 	}
-	return Usage{
-		number(min(in, event.MaxTokens), knowsIn), number(min(out, event.MaxTokens), knowsOut),
-		number(read, knowsRead), number(written, knowsWritten), number(thoughts, knowsThoughts),
-	}
-}
-
-// Minus returns the counts without those of an earlier call that they include.
-func (u Usage) Minus(earlier Usage) Usage {
-	subtract := func(n, less *float64) *float64 {
-		if n == nil || less == nil {
-			return n
-		}
-		return new(max(0, *n-*less))
-	}
-	return Usage{
-		subtract(u.Input, earlier.Input), subtract(u.Output, earlier.Output),
-		subtract(u.CacheRead, earlier.CacheRead), subtract(u.CacheWrite, earlier.CacheWrite), subtract(u.Reasoning, earlier.Reasoning),
+	return event.Tokens{
+		Input:      uint64(min(in, event.MaxTokens)),
+		Output:     uint64(min(out, event.MaxTokens)),
+		CacheRead:  uint64(read),
+		CacheWrite: uint64(written),
+		Reasoning:  uint64(thoughts),
 	}
 }
 
@@ -125,13 +112,6 @@ func (s *Step) inputExcludesCache(provider string) bool {
 			s.attrs.get("ai.usage.inputTokenDetails.cacheReadTokens") == nil
 	}
 	return false
-}
-
-func number(n float64, ok bool) *float64 {
-	if !ok {
-		return nil
-	}
-	return &n
 }
 
 // PricingDetails holds the information that affects an LLM call's price but is not part of its
