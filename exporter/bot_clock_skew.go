@@ -3,12 +3,12 @@ package exporter
 import (
 	"fmt"
 	"hash/maphash"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 )
 
 const (
@@ -40,8 +40,7 @@ const PastChatsAdvice = "to analyze past chats, run bot-exporter report FILE or 
 // clockSkewDetector finds bots for which a meaningful share of the recent events has implausible
 // timestamps. It is not saved in checkpoints.
 type clockSkewDetector struct {
-	bots  map[string]*botSkew
-	swept int64 // when idle bots were last removed, in Unix nanoseconds
+	bots bounded.Map[string, *botSkew]
 }
 
 // botSkew describes the timestamps of one bot's recent events.
@@ -89,21 +88,15 @@ func (c *clockSkewDetector) observe(e *event.Event, stored int64, past, future t
 
 // track returns the state of a bot, or nil if too many other bots are active.
 func (c *clockSkewDetector) track(bot string, now int64) *botSkew {
-	if skew := c.bots[bot]; skew != nil {
+	if skew, ok := c.bots.Get(bot); ok {
 		return skew
 	}
-	if len(c.bots) == maxSkewedBots && now-c.swept >= int64(time.Minute) {
-		c.swept = now
-		maps.DeleteFunc(c.bots, func(_ string, s *botSkew) bool { return now-s.lastEvent >= int64(skewIdleTime) })
-	}
-	if len(c.bots) == maxSkewedBots {
+	isIdle := func(s *botSkew) bool { return now-s.lastEvent >= int64(skewIdleTime) }
+	if !c.bots.MakeRoom(maxSkewedBots, isIdle) {
 		return nil
 	}
-	if c.bots == nil {
-		c.bots = map[string]*botSkew{}
-	}
 	skew := &botSkew{}
-	c.bots[strings.Clone(bot)] = skew
+	c.bots.Put(strings.Clone(bot), skew, maxSkewedBots)
 	return skew
 }
 
@@ -142,7 +135,7 @@ func (s *botSkew) needsWarning(now int64) bool {
 
 // skewedBots returns the sorted names of the bots that need a warning.
 func (c *clockSkewDetector) skewedBots(now int64) (bots []string) {
-	for bot, skew := range c.bots {
+	for bot, skew := range c.bots.All() {
 		if skew.needsWarning(now) {
 			bots = append(bots, bot)
 		}
@@ -155,7 +148,7 @@ func (c *clockSkewDetector) skewedBots(now int64) (bots []string) {
 // timestamps.
 func (c *clockSkewDetector) warnings(now int64) (warnings []string) {
 	for _, bot := range c.skewedBots(now) {
-		skew := c.bots[bot]
+		skew := c.bots.Peek(bot)
 		text := fmt.Sprintf("Events from bot %s have timestamps about %s in the past", bot, formatApproximate(skew.age))
 		if skew.age < 0 {
 			text = fmt.Sprintf("Events from bot %s have timestamps about %s in the future", bot, formatApproximate(skew.age.Abs()))

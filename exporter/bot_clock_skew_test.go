@@ -45,7 +45,7 @@ func TestClockSkewIsReportedPerBot(t *testing.T) {
 		observe(fmt.Sprint("bot", i), 1, 48*time.Hour)
 	}
 	observe("old", 1, 25*time.Hour)
-	require.Len(t, c.bots, maxSkewedBots, "the number of tracked bots is limited")
+	require.Equal(t, maxSkewedBots, c.bots.Len(), "the number of tracked bots is limited")
 	warnings := c.warnings(now.UnixNano())
 	require.Contains(t, warnings[len(warnings)-1], "Events from bot old have timestamps about 25 hours in the past, so they are counted at")
 	now = now.Add(skewIdleTime)

@@ -19,7 +19,7 @@ func (e *Engine) BotProblems() map[string][]string {
 	for _, bot := range e.clockSkew.skewedBots(now) {
 		add(bot, "Timestamps")
 	}
-	for key, m := range e.mistakes.found {
+	for key, m := range e.mistakes.found.All() {
 		if key.bot != "" && !m.expired(now) {
 			add(key.bot, "Event fields")
 		}

@@ -3,12 +3,12 @@ package exporter
 import (
 	"hash/maphash"
 	"log/slog"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 )
 
 // TraceSourcePrefix is the prefix of the source attribute of events that a receiver derived from
@@ -31,8 +31,8 @@ const (
 // and it is not saved in checkpoints.
 type doubleCountDetector struct {
 	seed     maphash.Seed
-	chats    []chatSources    // hash table of recent chats; on a collision, the newer chat replaces the older chat
-	lastSeen map[string]int64 // stored time of each bot's last double-counted message
+	chats    []chatSources              // hash table of recent chats; on a collision, the newer chat replaces the older chat
+	lastSeen bounded.Map[string, int64] // stored time of each bot's last double-counted message
 }
 
 // chatSources records whether a chat's user messages have arrived in OpenTelemetry traces, as
@@ -50,7 +50,8 @@ func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Lo
 		if !traced {
 			return
 		}
-		d.seed, d.chats, d.lastSeen = maphash.MakeSeed(), make([]chatSources, trackedChats), map[string]int64{}
+		d.seed = maphash.MakeSeed()
+		d.chats = make([]chatSources, trackedChats)
 	}
 	chat := maphash.Comparable(d.seed, [2]string{e.Bot, e.Chat})
 	slot := &d.chats[chat%trackedChats]
@@ -61,13 +62,14 @@ func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Lo
 	if !slot.traces || !slot.events {
 		return
 	}
-	if _, known := d.lastSeen[e.Bot]; !known {
-		if len(d.lastSeen) == maxDoubleCountedBots {
+	if _, known := d.lastSeen.Get(e.Bot); !known {
+		expired := func(last int64) bool { return stored-last >= int64(doubleCountWarningTTL) }
+		if !d.lastSeen.MakeRoom(maxDoubleCountedBots, expired) {
 			return
 		}
 		log.Warn("chats are counted twice: "+DoubleCountHint, "bot", e.Bot)
 	}
-	d.lastSeen[strings.Clone(e.Bot)] = stored
+	d.lastSeen.Put(strings.Clone(e.Bot), stored, maxDoubleCountedBots)
 }
 
 // DoubleCountHint explains why a bot's chats are counted twice and how to fix it.
@@ -77,10 +79,11 @@ const DoubleCountHint = "the bot reports user messages both in traces and as eve
 
 // recentBots returns the bots whose messages have recently been counted twice.
 func (d *doubleCountDetector) recentBots(now int64) (bots []string) {
-	for _, bot := range slices.Sorted(maps.Keys(d.lastSeen)) {
-		if now-d.lastSeen[bot] < int64(doubleCountWarningTTL) {
+	for bot, last := range d.lastSeen.All() {
+		if now-last < int64(doubleCountWarningTTL) {
 			bots = append(bots, bot)
 		}
 	}
+	slices.Sort(bots)
 	return bots
 }

@@ -68,4 +68,9 @@ func TestDoubleCountDetectorIsBoundedWithoutFalsePositives(t *testing.T) {
 		observe("/x", fmt.Sprint("bot", i), 1)
 	}
 	require.Len(t, d.recentBots(1), maxDoubleCountedBots)
+
+	later := 1 + int64(doubleCountWarningTTL)
+	d.observe(&event.Event{Source: TraceSourcePrefix + "x", Bot: "new"}, later, log)
+	d.observe(&event.Event{Source: "/x", Bot: "new"}, later, log)
+	require.Equal(t, []string{"new"}, d.recentBots(later), "expired warnings make room")
 }

@@ -1,28 +1,26 @@
 package exporter
 
 import (
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/sharedid"
 )
 
 const (
-	mistakeTTL        = time.Hour // how long the status page warns about a mistake after the last event that had it
-	maxMistakes       = 100       // maximum number of warnings
-	mistakeSweepEvery = time.Minute
+	mistakeTTL  = time.Hour // how long the status page warns about a mistake after the last event that had it
+	maxMistakes = 100       // maximum number of warnings
 )
 
 // mistakeDetector finds IDs that are not IDs, and well-known wrong field names. Its warnings contain
 // no IDs and no message text. It is not saved in checkpoints, and is not safe for concurrent use.
 type mistakeDetector struct {
 	shared sharedid.Detector
-	found  map[mistakeKey]*mistake
-	swept  int64        // when expired mistakes were last removed, in Unix nanoseconds
+	found  bounded.Map[mistakeKey, *mistake]
 	badIDs []lint.BadID // scratch space
 }
 
@@ -74,23 +72,16 @@ func (d *mistakeDetector) observeRejected(r *event.Reject, misnamed []event.Misn
 
 // record notes an occurrence of a mistake. It calls warning only if the mistake is new.
 func (d *mistakeDetector) record(key mistakeKey, stored int64, warning func() string) {
-	if m := d.found[key]; m != nil && !m.expired(stored) {
+	if m, ok := d.found.Get(key); ok && !m.expired(stored) {
 		m.stored = max(m.stored, stored)
 		return
 	}
-	delete(d.found, key)
-	if len(d.found) == maxMistakes && stored-d.swept >= int64(mistakeSweepEvery) {
-		d.swept = stored
-		maps.DeleteFunc(d.found, func(_ mistakeKey, m *mistake) bool { return m.expired(stored) })
-	}
-	if len(d.found) == maxMistakes {
+	d.found.Delete(key)
+	if !d.found.MakeRoom(maxMistakes, func(m *mistake) bool { return m.expired(stored) }) {
 		return
 	}
-	if d.found == nil {
-		d.found = map[mistakeKey]*mistake{}
-	}
 	key.bot = strings.Clone(key.bot)
-	d.found[key] = &mistake{warning(), stored}
+	d.found.Put(key, &mistake{warning(), stored}, maxMistakes)
 }
 
 func (m *mistake) expired(now int64) bool { return now-m.stored >= int64(mistakeTTL) }
@@ -120,7 +111,7 @@ func sentence(f lint.Finding) string {
 
 // warnings returns the warnings about recent mistakes, in alphabetical order.
 func (d *mistakeDetector) warnings(now int64) (warnings []string) {
-	for _, m := range d.found {
+	for _, m := range d.found.All() {
 		if !m.expired(now) {
 			warnings = append(warnings, m.warning)
 		}

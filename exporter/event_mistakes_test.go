@@ -23,7 +23,7 @@ func TestMistakeWarningsAreLimitedAndExpire(t *testing.T) {
 	require.Len(t, d.warnings(start+ttl-1), maxMistakes)
 	require.Len(t, d.warnings(start+ttl), 1, "only the mistake that was repeated remains")
 	observe("new", start+ttl)
-	require.Len(t, d.found, 2, "expired mistakes make room")
+	require.Equal(t, 2, d.found.Len(), "expired mistakes make room")
 	require.Empty(t, d.warnings(start+2*ttl))
 }
 

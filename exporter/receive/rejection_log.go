@@ -2,13 +2,14 @@ package receive
 
 import (
 	"log/slog"
-	"maps"
 	"net/http"
 	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 )
 
 const (
@@ -22,7 +23,7 @@ const (
 // repeats its mistake with every request. The zero value is ready to use.
 type rejectionLog struct {
 	mu    sync.Mutex
-	lines map[string]loggedLine
+	lines bounded.Map[string, *loggedLine]
 }
 
 type loggedLine struct {
@@ -53,22 +54,19 @@ func (l *rejectionLog) warn(log *slog.Logger, msg string, attributes ...string) 
 func (l *rejectionLog) admit(line string, now time.Time) (repeats int, ok bool) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	expired := func(_ string, last loggedLine) bool { return now.Sub(last.at) >= repeatInterval }
-	last, tracked := l.lines[line]
+	expired := func(last *loggedLine) bool { return now.Sub(last.at) >= repeatInterval }
+	last := l.lines.Peek(line) // the lines stay in the order in which they expire
 	switch {
-	case tracked && !expired(line, last):
+	case last != nil && !expired(last):
 		last.repeats++
-		l.lines[line] = last
 		return 0, false
-	case l.lines == nil:
-		l.lines = map[string]loggedLine{}
-	case !tracked && len(l.lines) == maxTrackedLines:
-		if maps.DeleteFunc(l.lines, expired); len(l.lines) == maxTrackedLines {
-			return 0, true // the process's log limiter still applies
-		}
+	case last != nil:
+		repeats = last.repeats
+	case !l.lines.MakeRoom(maxTrackedLines, expired):
+		return 0, true // the process's log limiter still applies
 	}
-	l.lines[line] = loggedLine{at: now}
-	return last.repeats, true
+	l.lines.Put(line, &loggedLine{at: now}, maxTrackedLines)
+	return repeats, true
 }
 
 // knownSegment matches the path segments of the receiver's API and of the APIs that senders confuse it with.

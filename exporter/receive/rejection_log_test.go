@@ -69,7 +69,7 @@ func TestRejectionLogRemembersALimitedNumberOfLines(t *testing.T) {
 		_, ok := rejections.admit(strconv.Itoa(i), now)
 		require.True(t, ok, "a new line is always logged")
 	}
-	require.Len(t, rejections.lines, maxTrackedLines)
+	require.Equal(t, maxTrackedLines, rejections.lines.Len())
 	rejections.admit("new", now.Add(repeatInterval))
-	require.Len(t, rejections.lines, 1, "expired lines make room")
+	require.Equal(t, 1, rejections.lines.Len(), "expired lines make room")
 }

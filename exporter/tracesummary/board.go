@@ -2,12 +2,12 @@ package tracesummary
 
 import (
 	"cmp"
-	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 )
 
 // maxEntries limits the number of summaries on a Board, of which there is one for each receiver and service.
@@ -15,8 +15,8 @@ const maxEntries = 2 * MaxServices
 
 // Board keeps the newest summary of each receiver and service. The zero value is an empty Board. It is not safe for concurrent use.
 type Board struct {
-	entries    map[entryKey]entry
-	chatEvents map[string]bool // the bots that send their chats as events
+	entries    bounded.Map[entryKey, *entry]
+	chatEvents bounded.Map[string, bool] // the bots that send their chats as events
 }
 
 type entryKey struct{ receiver, service string }
@@ -26,20 +26,9 @@ type entry struct {
 	at time.Time
 }
 
-// Add adds a summary that was made at the given time. If the Board is full, it drops the oldest summaries.
+// Add adds a summary that was made at the given time. If the Board is full, it drops the oldest summary.
 func (b *Board) Add(s Summary, at time.Time) {
-	if b.entries == nil {
-		b.entries = map[entryKey]entry{}
-	}
-	b.entries[entryKey{s.Receiver, s.Service}] = entry{s, at}
-	if len(b.entries) <= maxEntries {
-		return
-	}
-	// Drop many summaries at once, so that the cost of sorting is spread over many calls.
-	keys := slices.SortedFunc(maps.Keys(b.entries), func(x, y entryKey) int { return b.entries[x].at.Compare(b.entries[y].at) })
-	for _, key := range keys[:maxEntries/4] {
-		delete(b.entries, key)
-	}
+	b.entries.Put(entryKey{s.Receiver, s.Service}, &entry{s, at}, maxEntries)
 }
 
 // AddMessage adds the summary in the headers of a stream message, if there is a valid summary. The argument "stored" is the message's
@@ -53,29 +42,36 @@ func (b *Board) AddMessage(header map[string][]string, stored int64) {
 // AddChatEvent records that a bot sends its user messages as events. Such a bot must not also count chats from its traces, so it is
 // not advised to.
 func (b *Board) AddChatEvent(bot string) {
-	if b.chatEvents == nil {
-		b.chatEvents = map[string]bool{}
-	}
-	if !b.chatEvents[bot] && len(b.chatEvents) < MaxServices && len(bot) <= event.MaxName {
-		b.chatEvents[strings.Clone(bot)] = true
+	_, known := b.chatEvents.Get(bot)
+	if !known && len(bot) <= event.MaxName {
+		b.chatEvents.Put(strings.Clone(bot), true, MaxServices)
 	}
 }
 
 // Clone returns a copy of the Board, so that a caller can release its lock before it calls Reports.
-func (b *Board) Clone() *Board { return &Board{maps.Clone(b.entries), maps.Clone(b.chatEvents)} }
+func (b *Board) Clone() *Board {
+	clone := &Board{}
+	for key, e := range b.entries.All() {
+		clone.entries.Put(key, e, maxEntries)
+	}
+	for bot := range b.chatEvents.All() {
+		clone.chatEvents.Put(bot, true, MaxServices)
+	}
+	return clone
+}
 
 // Reports returns a report for each service that has a summary from within the [Retention] period. Services with warnings come first.
 func (b *Board) Reports(now time.Time) []Report {
 	byService := map[string][]Summary{}
-	for key := range b.entries {
-		if e := b.entries[key]; now.Sub(e.at) < Retention {
+	for key, e := range b.entries.All() {
+		if now.Sub(e.at) < Retention {
 			byService[key.service] = append(byService[key.service], e.Summary)
 		}
 	}
 	var reports []Report
 	var newest int64 // when the newest service appeared
 	for service, summaries := range byService {
-		r := Report{Summary: merge(summaries), sendsChatEvents: b.chatEvents[service]}
+		r := Report{Summary: merge(summaries), sendsChatEvents: b.chatEvents.Peek(service)}
 		reports, newest = append(reports, r), max(newest, r.FirstSeen)
 	}
 	// Naming a service makes it a new service. An unnamed service that fell silent before another appeared is therefore taken as fixed.

@@ -80,9 +80,19 @@ func TestFullBoardDropsTheOldestSummaries(t *testing.T) {
 	for i := range maxEntries + 1 {
 		b.Add(Summary{Receiver: fmt.Sprint(i), Service: "shop"}, now.Add(time.Duration(i)))
 	}
-	require.LessOrEqual(t, len(b.entries), maxEntries)
-	require.NotContains(t, b.entries, entryKey{"0", "shop"})
-	require.Contains(t, b.entries, entryKey{fmt.Sprint(maxEntries), "shop"})
+	require.LessOrEqual(t, b.entries.Len(), maxEntries)
+	require.Nil(t, b.entries.Peek(entryKey{"0", "shop"}))
+	require.NotNil(t, b.entries.Peek(entryKey{fmt.Sprint(maxEntries), "shop"}))
+}
+
+func TestChatEventsAreNoticedAfterManyOtherBots(t *testing.T) {
+	var b Board
+	for i := range MaxServices {
+		b.AddChatEvent(fmt.Sprint(i))
+	}
+	b.AddChatEvent("shop")
+	b.Add(summaryOf("r", ChatsNotEnabled, results("x")), now)
+	require.Empty(t, b.Clone().Reports(now)[0].Warnings)
 }
 
 // largestSummary returns a summary in which all lists are full of the longest names.

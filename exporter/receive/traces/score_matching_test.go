@@ -193,3 +193,15 @@ func FuzzDecodeScore(f *testing.F) {
 		}
 	})
 }
+
+func TestSessionScoreFindsItsBotAfterManyOtherBots(t *testing.T) {
+	s := newScoreScenario(t)
+	for i := range 1000 {
+		s.turn(fmt.Sprint("bot", i), i+2, 1)
+	}
+	s.pass(time.Minute)
+	s.turn("shop", 1, 1)
+	s.score(`"sessionId": "c", "name": "thumbs", "value": 1`)
+	s.pass(time.Minute)
+	require.Equal(t, []string{"shop positive 1/1"}, s.events)
+}

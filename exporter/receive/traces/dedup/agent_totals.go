@@ -1,6 +1,9 @@
 package dedup
 
-import "github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+import (
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
 
 // An agent run's token total is counted as an LLM call only if the run's calls have no spans. A run
 // usually ends long after its calls, whose spans may by then have been forgotten, or may have gone to
@@ -52,7 +55,7 @@ func (f *forgottenCalls) wereInside(s *Step) bool {
 }
 
 const (
-	// maxInstrumentedAgents limits the size of an [instrumentedAgents], which is emptied when it is full.
+	// maxInstrumentedAgents limits the size of an [instrumentedAgents].
 	maxInstrumentedAgents = 10_000
 	// maxRunsWithoutCalls is after how many runs in a row without an LLM call span an agent is no longer taken to
 	// be instrumented. Behind a load balancer, some run would long have arrived together with one of its calls.
@@ -61,7 +64,7 @@ const (
 
 // instrumentedAgents holds the agents whose LLM calls have had their own spans. It maps each to the
 // number of its runs since then.
-type instrumentedAgents map[agentKey]int
+type instrumentedAgents struct{ runs bounded.Map[agentKey, int] }
 
 // agentKey identifies an agent. It includes the model, because an instrumentation covers only some providers.
 type agentKey struct{ bot, name, model digest }
@@ -72,10 +75,7 @@ func (s *Step) agentKey() agentKey {
 
 // add records that a span of an LLM call has arrived for the agent.
 func (a *instrumentedAgents) add(agent agentKey) {
-	if *a == nil || len(*a) >= maxInstrumentedAgents {
-		*a = instrumentedAgents{}
-	}
-	(*a)[agent] = 0
+	a.runs.Put(agent, 0, maxInstrumentedAgents)
 }
 
 // addCaller records the agent that an LLM call names, whose run may go to another receiver. The run's
@@ -89,17 +89,17 @@ func (a *instrumentedAgents) addCaller(call *Step) {
 }
 
 // explainsMissingCalls reports whether the calls of a run probably went to another receiver, and counts the run.
-func (a instrumentedAgents) explainsMissingCalls(run *Step) bool {
+func (a *instrumentedAgents) explainsMissingCalls(run *Step) bool {
 	agent := run.agentKey()
-	runs, known := a[agent]
+	runs, known := a.runs.Get(agent)
 	if !known {
 		return false
 	}
 	if runs == maxRunsWithoutCalls {
-		delete(a, agent)
+		a.runs.Delete(agent)
 		return false
 	}
-	a[agent] = runs + 1
+	a.runs.Put(agent, runs+1, maxInstrumentedAgents)
 	return true
 }
 

@@ -97,7 +97,7 @@ func TestEvidenceOnAgentsIsBounded(t *testing.T) {
 	for i := range maxInstrumentedAgents + 1 {
 		agents.add(agentKey{bot: digest(i)})
 	}
-	require.Len(t, agents, 1)
+	require.Equal(t, maxInstrumentedAgents, agents.runs.Len())
 }
 
 func TestSegmentMemoryIsBounded(t *testing.T) {

@@ -5,6 +5,8 @@ import (
 	"iter"
 	"math"
 	"sync"
+
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 )
 
 // This file chooses the scale of scores that declare no range. A single score cannot show its scale,
@@ -154,15 +156,14 @@ func (h *scaleHistory) updateWarning(e *Evaluation) {
 	}
 }
 
-// maxScoreNames limits the number of names in a [ScoreScales]. Above the limit, the oldest name is forgotten.
+// maxScoreNames limits the number of names in a [ScoreScales]. Above the limit, the least recently used name is forgotten.
 const maxScoreNames = 10_000
 
 // ScoreScales holds the history of each evaluator and feedback name. The zero value is ready to use,
 // and it is safe for concurrent use.
 type ScoreScales struct {
 	mu        sync.Mutex
-	histories map[scoreName]*scaleHistory
-	order     []scoreName // oldest first
+	histories bounded.Map[scoreName, *scaleHistory]
 }
 
 // scoreName identifies an evaluator or feedback name of one bot.
@@ -214,18 +215,10 @@ func (k *ScoreScales) Decide(steps []*Step) {
 }
 
 func (k *ScoreScales) historyOf(name scoreName) *scaleHistory {
-	if h := k.histories[name]; h != nil {
-		return h
-	}
-	if k.histories == nil {
-		k.histories = map[scoreName]*scaleHistory{}
-	}
-	h := &scaleHistory{}
-	k.histories[name] = h
-	k.order = append(k.order, name)
-	if len(k.order) > maxScoreNames {
-		delete(k.histories, k.order[0])
-		k.order = k.order[1:]
+	h, ok := k.histories.Get(name)
+	if !ok {
+		h = &scaleHistory{}
+		k.histories.Put(name, h, maxScoreNames)
 	}
 	return h
 }

@@ -32,6 +32,6 @@ func TestScoreNamesAreBounded(t *testing.T) {
 	for i := range 2 * maxScoreNames {
 		scales.historyOf(scoreName{name: textHash(i)})
 	}
-	require.Len(t, scales.histories, maxScoreNames)
-	require.Contains(t, scales.histories, scoreName{name: 2*maxScoreNames - 1})
+	require.Equal(t, maxScoreNames, scales.histories.Len())
+	require.NotNil(t, scales.histories.Peek(scoreName{name: 2*maxScoreNames - 1}))
 }

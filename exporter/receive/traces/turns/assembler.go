@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
@@ -21,7 +22,7 @@ type Assembler struct {
 	votes       pendingVotes
 	scales      span.ScoreScales
 	deferred    []deferredAnswer // oldest first
-	bots        map[string]*botState
+	bots        bounded.Map[string, *botState]
 
 	retention
 }
@@ -32,7 +33,7 @@ type conversation struct{ bot, id string }
 // NewAssembler returns an empty Assembler.
 func NewAssembler() *Assembler {
 	return &Assembler{
-		traces: map[key]*traceTree{}, recentTurns: map[conversation][]*Turn{}, bots: map[string]*botState{},
+		traces: map[key]*traceTree{}, recentTurns: map[conversation][]*Turn{},
 		responses: map[response]*Turn{}, retention: retention{Limits: defaultLimits},
 	}
 }

@@ -48,7 +48,6 @@ func (v *Vote) timeout() int64 { return v.arrivedAt + int64(ParentTimeout) }
 // turn does not arrive within ParentTimeout, the feedback is counted as a plain evaluation.
 func (c *Assembler) resolveVotes(w *Completed, roots []*node) (ready []Vote) {
 	p := &c.votes
-	p.scores.rememberBots(w.Exchanges)
 	hasResponse := c.indexResponses(w.Steps)
 	c.attachEvaluations(w.Steps)
 	added := slices.Concat(w.Votes, p.scores.takeDue(c.now))

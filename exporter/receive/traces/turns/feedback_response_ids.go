@@ -47,11 +47,12 @@ func (c *Assembler) turnOfResponse(s *Step, index int) (found *Turn) {
 		return nil
 	}
 	id := keyOf(named)
-	bots := c.votes.scores.bots
-	if own := c.responses[response{keyOf(s.Bot()), id}]; own != nil || bots[s.Bot()] {
+	state := c.bots.Peek(s.Bot())
+	hasTurns := state != nil && state.hasTurns
+	if own := c.responses[response{keyOf(s.Bot()), id}]; own != nil || hasTurns {
 		return own
 	}
-	for bot := range bots {
+	for bot := range c.bots.All() {
 		if t := c.responses[response{keyOf(bot), id}]; t != nil {
 			if found != nil {
 				return nil // the ID is ambiguous

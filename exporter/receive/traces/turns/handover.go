@@ -57,6 +57,7 @@ func HandoverToolMatcher(tools []string) func(tool string) bool {
 
 // botState holds what the assembler has learned about a bot's instrumentation.
 type botState struct {
+	hasTurns     bool
 	hasToolSpans bool
 	// earlyHandovers holds the latest calls to a handover tool whose turn has not arrived.
 	earlyHandovers []earlyHandover
@@ -70,19 +71,16 @@ type earlyHandover struct {
 }
 
 const (
-	// maxBots limits the number of bots with a botState. Above the limit, all states are forgotten.
+	// maxBots limits the number of bots with a botState.
 	maxBots           = 1000
 	maxEarlyHandovers = 32
 )
 
 func (c *Assembler) stateOf(bot string) *botState {
-	state := c.bots[bot]
-	if state == nil {
-		if len(c.bots) == maxBots {
-			clear(c.bots)
-		}
+	state, ok := c.bots.Get(bot)
+	if !ok {
 		state = &botState{}
-		c.bots[strings.Clone(bot)] = state
+		c.bots.Put(strings.Clone(bot), state, maxBots)
 	}
 	return state
 }

@@ -299,5 +299,5 @@ func TestMemoryForScoresIsLimited(t *testing.T) {
 	chats.Add(spans, span.Path{}, chats.clock)
 	chats.Complete(chats.clock, HandoverToolMatcher(nil))
 	require.Equal(t, 2*maxPendingVotes, chats.Waiting())
-	require.Len(t, chats.votes.scores.withdrawable, maxWithdrawableVotes)
+	require.Equal(t, maxWithdrawableVotes, chats.votes.scores.withdrawable.Len())
 }

@@ -339,6 +339,7 @@ func (c *Assembler) startTurn(n *node, of conversation, w *Completed) *Turn {
 		}
 	}
 	of = created.conversation // has its own copies of the strings
+	c.stateOf(of.bot).hasTurns = true
 	recent := c.recentTurns[of]
 	for _, earlier := range recent {
 		if earlier.start > created.start {

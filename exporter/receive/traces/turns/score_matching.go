@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
@@ -15,8 +16,6 @@ const (
 	// sessionScoreDelay is how long a score for a whole session waits before it is matched, so that the
 	// session's last turn has been exported and counted.
 	sessionScoreDelay = 2 * GracePeriod
-	// maxScoredBots limits the number of bots whose conversations are searched for a scored session.
-	maxScoredBots = 1000
 	// maxWithdrawableVotes limits how many of the latest votes can be withdrawn by deleting their score.
 	maxWithdrawableVotes = 10_000
 )
@@ -25,10 +24,8 @@ const (
 type scoreState struct {
 	immediate, delayed []Vote // oldest first; the delayed scores name only a session
 	count              uint64 // number of scores and deletions so far
-	bots               map[string]bool
 
-	withdrawable      map[key]Vote // the latest thumbs for each score ID, without the step
-	withdrawableOrder []key        // oldest first
+	withdrawable bounded.Map[key, Vote] // the latest thumbs for each score ID, without the step
 }
 
 // addScore queues a score or the deletion of a score. It reports whether the score's bot is already
@@ -108,24 +105,12 @@ func (p *scoreState) takeDue(now int64) (due []Vote) {
 	return due
 }
 
-// rememberBots records the bots that have turns.
-func (p *scoreState) rememberBots(exchanges []*Exchange) {
-	if p.bots == nil {
-		p.bots = map[string]bool{}
-	}
-	for _, e := range exchanges {
-		if len(p.bots) < maxScoredBots {
-			p.bots[e.conversation.bot] = true
-		}
-	}
-}
-
 // matchScore finds the turn of a score or deletion, and prepares v for translation. It
 // reports whether the turn is known.
 func (c *Assembler) matchScore(v *Vote) bool {
 	s, e, id := v.Step, &v.Step.Evaluations()[0], traceKey(v.Step.ID())
 	if s.IsScoreDeletion() {
-		given, ok := c.votes.scores.withdrawable[id]
+		given, ok := c.votes.scores.withdrawable.Get(id)
 		if !ok || given.scoreNumber > v.scoreNumber {
 			return false
 		}
@@ -143,22 +128,9 @@ func (c *Assembler) matchScore(v *Vote) bool {
 	// no timestamp, the exporter still counts the vote once, because repeating a rating has no effect.
 	s.classified = s.WithTimeInID()
 	if thumbs, _, _ := e.Rating(); thumbs == event.Positive || thumbs == event.Negative {
-		c.votes.scores.rememberVote(id, Vote{Turn: v.Turn, scoreNumber: v.scoreNumber})
+		c.votes.scores.withdrawable.Put(id, Vote{Turn: v.Turn, scoreNumber: v.scoreNumber}, maxWithdrawableVotes)
 	}
 	return true
-}
-
-func (p *scoreState) rememberVote(id key, v Vote) {
-	if p.withdrawable == nil {
-		p.withdrawable = map[key]Vote{}
-	}
-	if _, known := p.withdrawable[id]; !known {
-		p.withdrawableOrder = append(p.withdrawableOrder, id)
-	}
-	if p.withdrawable[id] = v; len(p.withdrawableOrder) > maxWithdrawableVotes {
-		delete(p.withdrawable, p.withdrawableOrder[0])
-		p.withdrawableOrder = p.withdrawableOrder[1:]
-	}
 }
 
 // scoredTurn returns the turn that a score refers to, or nil. A score for a whole trace or session
@@ -184,7 +156,7 @@ func (c *Assembler) sessionTurns(s *Step) (turns []*Turn) {
 	if own := c.recentTurns[conversation{s.Bot(), id}]; own != nil {
 		return own
 	}
-	for bot := range c.votes.scores.bots {
+	for bot := range c.bots.All() {
 		turns = append(turns, c.recentTurns[conversation{bot, id}]...)
 	}
 	return turns
