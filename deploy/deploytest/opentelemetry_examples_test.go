@@ -66,8 +66,10 @@ func TestTracingGuideMatchesTheTutorial(t *testing.T) {
 	tutorial := read(t, filepath.Join(root, "deploy/docs/tutorials/monitor-an-agent.md"))
 	require.Subset(t, packages(t, tutorial, "pip install -q"), packages(t, guide, "pip install"))
 
-	config := regexp.MustCompile(`config = .*`).FindString(guide)
-	require.NotEmpty(t, config, "the guide must show the config of a LangGraph run")
+	frameworks := read(t, filepath.Join(root, "deploy/docs/reference/frameworks.md"))
+	row := regexp.MustCompile("\\| LangChain or LangGraph.*`(.*)`.*`(.*)`").FindStringSubmatch(frameworks)
+	require.NotEmpty(t, row, "the table of IDs must show the config of a LangGraph run")
+	config := "config = {" + row[1] + ", " + row[2] + "}"
 	withIDs := strings.NewReplacer(": chat", `: "c-1"`, ": user", `: "u-1"`).Replace(config)
 	require.Contains(t, tutorial, withIDs)
 }
