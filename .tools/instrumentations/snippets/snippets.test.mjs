@@ -2,7 +2,8 @@
 // The snippets use fixed ports, so "make check-snippets" runs this file in its own network namespace. BOT_EXPORTER holds
 // the path of bot-exporter. OTELCOL holds the path of an OpenTelemetry Collector that includes the otlp_http exporter.
 //
-// Every program has three turns in two chats, with four LLM calls. The last turn fails.
+// Every program has three turns in two chats, with four LLM calls. The last turn fails. If a program uses the
+// guide's helpers, its second turn also calls a tool that fails, and then the handover tool.
 import assert from 'node:assert/strict'
 import {execFile, spawn} from 'node:child_process'
 import {mkdtempSync, readFileSync, rmSync, writeFileSync} from 'node:fs'
@@ -14,7 +15,7 @@ import {traces} from '../otlp.mjs'
 
 const deployFile = path => readFileSync(`../../../deploy/${path}`, 'utf8')
 const pages = deployFile('docs/how-to/send-traces.md') + deployFile('docs/reference/frameworks.md')
-const blocks = [...pages.matchAll(/^```\w+\n(.*?)^```$/gms)].map(match => match[1])
+const blocks = [...pages.matchAll(/^ *```\w+\n(.*?)^ *```$/gms)].map(match => match[1])
 const folder = mkdtempSync('build/run'), token = '0123456789abcdef0123456789abcdef', backend = 'http://127.0.0.1:4400'
 
 // snippet returns the only code block that contains the text. If the text starts with "=", the rest must be the whole block.
@@ -71,10 +72,11 @@ start(process.env.BOT_EXPORTER, '--nats.embedded', `--storage.path=${folder}/dat
   `--receive.tokens-file=${write('tokens', token)}`, ...withoutBackend.map(bot => `--receive.chats=${bot}`))
 await eventually(async () => assert.ok((await fetch('http://127.0.0.1:4318/-/ready')).ok))
 
-const run = (bot, env, command, ...args) => promisify(execFile)(command, args, {env: {
-  PATH: process.env.PATH, OTEL_SERVICE_NAME: bot, OTEL_RESOURCE_ATTRIBUTES: 'bot.chats=true', RECEIVER_TOKEN: token,
+const environment = (service, env) => ({
+  PATH: process.env.PATH, OTEL_SERVICE_NAME: service, OTEL_RESOURCE_ATTRIBUTES: 'bot.chats=true', RECEIVER_TOKEN: token,
   OTEL_METRICS_EXPORTER: 'none', OTEL_LOGS_EXPORTER: 'none', OTEL_NODE_RESOURCE_DETECTORS: 'env', ...env,
-}})
+})
+const run = (service, env, command, ...args) => promisify(execFile)(command, args, {env: environment(service, env)})
 
 // expectMetrics waits until the bot's series add up to the expected values. A key is a metric's name, optionally with a label.
 const expectMetrics = (bot, more) => eventually(async () => {
@@ -86,6 +88,19 @@ const expectMetrics = (bot, more) => eventually(async () => {
   const sum = (name, label = '') => lines.filter(line => line.startsWith(`${name}{`) && line.includes(label))
     .reduce((total, line) => total + Number(line.split(' ').pop()), 0)
   assert.deepEqual(Object.fromEntries(Object.keys(want).map(key => [key, sum(...key.split(' '))])), want)
+})
+
+const toolsAndTokens = {
+  bot_tool_calls_total: 2, 'bot_tool_calls_total tool="track_parcel"': 1, 'bot_tool_calls_total error=""': 1,
+  bot_handover_requests_total: 1, bot_llm_input_tokens_total: 400, bot_llm_output_tokens_total: 80,
+}
+
+// expectNoWarning waits until the summary of the service's traces contains the text, and has no warning.
+const expectNoWarning = (service, text) => eventually(async () => {
+  const {stdout} = await promisify(execFile)(process.env.BOT_EXPORTER, ['check', '--nats'], {env: {}})
+  const summary = stdout.split('Traces of service ').find(section => section.startsWith(`${service}:`))
+  assert.ok(summary?.includes(text), `expected "${text}" for ${service} in:\n${stdout}`)
+  assert.doesNotMatch(summary, /Warning:/)
 })
 
 const python = (setup, finish = '') => ['build/python/bin/python', fill('agent.py', {setup: setup.map(snippet).join('\n'), finish})]
@@ -122,10 +137,25 @@ for (const [bot, prepare] of Object.entries(withBackend)) {
   const skip = bot === 'collector' && !process.env.OTELCOL && 'OTELCOL is not set'
   test(`${bot}: the backend and the receiver both get all spans`, {skip}, async () => {
     await run(bot, ...await prepare())
-    await eventually(() => assert.equal(backendSpans[bot], 7, 'spans at the backend'))
-    await expectMetrics(bot)
+    await eventually(() => assert.equal(backendSpans[bot], 9, 'spans at the backend'))
+    await expectMetrics(bot, toolsAndTokens)
+    await expectNoWarning(bot, '3 user messages')
   })
 }
+
+test('two services are counted as one bot', async () => {
+  const url = 'http://127.0.0.1:4401'
+  const env = {
+    ...otlp, OTEL_EXPORTER_OTLP_ENDPOINT: 'http://127.0.0.1:4318', OTEL_EXPORTER_OTLP_HEADERS: `Authorization=Bearer%20${token}`,
+    OTEL_RESOURCE_ATTRIBUTES: snippet('bot.id=').trim().replace('OTEL_RESOURCE_ATTRIBUTES=', ''),
+  }
+  // The agent service keeps running, so its spans arrive with its next batch, after the gateway's spans.
+  daemons.push(spawn(process.execPath, [fill('agent-service.mjs', {url})], {env: environment('agent', env), stdio: 'inherit'}))
+  await eventually(() => fetch(`${url}/ready`))
+  await run('gateway', env, ...instrumented(['build/python/bin/python', fill('gateway.py', {url})]))
+  await expectMetrics('parcels', toolsAndTokens)
+  await expectNoWarning('parcels', '3 user messages')
+})
 
 for (const bot of withoutBackend) {
   test(`${bot}: the receiver counts traces and scores`, async () => {
