@@ -222,3 +222,16 @@ func TestTurnChannelDefaults(t *testing.T) {
 		require.Contains(t, events[0], `"channel":"`+c.want+`"`)
 	}
 }
+
+// The user decides the partition of an event, and the bot decides under which service the diagnostics count it.
+func TestDeferredAnswerKeepsItsUserAndBot(t *testing.T) {
+	call := chats.With("session.id", "c", "user.id", "u", "llm.finish_reason", "tool_calls")
+	c := turns.NewAssembler()
+	c.Add((&pipeline{}).spans(shop, testSpan{"sdk/1", 0, 9, call}), span.Path{}, 0)
+	var got []string
+	translator := Translator{Emit: func(s *Step, e *event.Event, _ []byte) { got = append(got, e.Kind.String()+" "+s.Bot()+" "+s.User()) }}
+	for at, more := c.NextDeadline(); more; at, more = c.NextDeadline() {
+		translator.TranslateCompleted(c.Complete(at, turns.HandoverToolMatcher(nil)), &Memory{})
+	}
+	require.Equal(t, []string{"message.user shop u", "llm.called shop u", "message.bot shop u"}, got)
+}

@@ -63,9 +63,9 @@ func ClassifyAll(spans []*Span, path Path) []*Step {
 	return steps
 }
 
-// Stub returns a step that has only the name of s, and so needs little memory.
+// Stub returns a step that has only the name and the bot of s, and so needs little memory.
 func (s *Step) Stub() *Step {
-	return &Step{Span: &Span{name: strings.Clone(s.name)}}
+	return &Step{Span: &Span{name: strings.Clone(s.name)}, bot: strings.Clone(s.bot)}
 }
 
 // recognize initializes s from a span and classifies it as an LLM call, tool call, agent run or

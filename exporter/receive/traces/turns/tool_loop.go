@@ -114,7 +114,7 @@ func (d deferredAnswer) isCurrent() bool { return d.turn.awaitsToolUntil == d.du
 // deferAnswer makes the answer of a turn wait for the end of its tool loop.
 func (c *Assembler) deferAnswer(e *Exchange) {
 	e.Answered, e.awaitsToolUntil = false, c.now+int64(toolTimeout)
-	c.deferred = append(c.deferred, deferredAnswer{e.Turn, &Step{classified: e.Step.Stub()}, e.awaitsToolUntil})
+	c.deferred = append(c.deferred, deferredAnswer{e.Turn, &Step{classified: e.Step.Stub(), turn: e.Turn}, e.awaitsToolUntil})
 }
 
 // releaseAnswers adds the deferred answers whose wait has ended to w.
