@@ -205,3 +205,8 @@ func TestSessionScoreFindsItsBotAfterManyOtherBots(t *testing.T) {
 	s.pass(time.Minute)
 	require.Equal(t, []string{"shop positive 1/1"}, s.events)
 }
+
+func TestScoreWithoutAResultIsIgnored(t *testing.T) {
+	failed := attrMap{"name": "gen_ai.evaluation.result", "begins": false, "gen_ai.evaluation.name": "tone", "error.type": "Timeout"}
+	require.Empty(t, chatEvents((&pipeline{}).spans(shop, testSpan{"langfuse.score/1", 0, 9, failed})))
+}

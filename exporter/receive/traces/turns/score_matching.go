@@ -31,6 +31,9 @@ type scoreState struct {
 // addScore queues a score or the deletion of a score. It reports whether the score's bot is already
 // known, without which its scale cannot be decided.
 func (c *Assembler) addScore(s *Step) (hasBot bool) {
+	if len(s.Evaluations()) == 0 { // a failed evaluation that was sent over OTLP with the scope of a score
+		return false
+	}
 	if s.Bot() == span.UnknownService {
 		s.classified = s.WithBot("") // if the score finds no turn either, it is rejected instead of creating a bot
 	}
