@@ -11,6 +11,7 @@ const (
 	AgentWithoutCalls    Check = "agent_without_calls"
 	CallWithoutTokens    Check = "call_without_tokens"
 	Sampling             Check = "sampling"
+	StatedSampling       Check = "stated_sampling"
 	ChatsNotEnabled      Check = "chats_not_enabled"
 	NoConversation       Check = "no_conversation"
 	NoUser               Check = "no_user"

@@ -28,6 +28,8 @@ type Summary struct {
 	Evidence map[Check]Evidence `json:"evidence,omitempty"`
 	// SampledOneIn is n if the service appears to send only one in n traces.
 	SampledOneIn int `json:"sampled_one_in,omitzero"`
+	// SamplingProbability is the latest probability below 1 that a sampler has recorded in a span.
+	SamplingProbability float64 `json:"sampling_probability,omitzero"`
 }
 
 // ChatMode says whether a service's chats are counted from its traces.
@@ -104,6 +106,7 @@ func merge(summaries []Summary) Summary {
 		s := &summaries[i]
 		all.FirstSeen, all.LastSeen, all.ChatMode = min(all.FirstSeen, s.FirstSeen), s.LastSeen, s.ChatMode
 		all.SampledOneIn = cmp.Or(s.SampledOneIn, all.SampledOneIn)
+		all.SamplingProbability = cmp.Or(s.SamplingProbability, all.SamplingProbability)
 		all.Counts.add(s.Counts)
 		if _, isReader := s.Evidence[MissingParent]; isReader && s.Evidence[MissingParent].Last >= all.Evidence[MissingParent].Last {
 			all.Counts.Waiting = s.Counts.Waiting

@@ -34,7 +34,8 @@ var (
 	}
 	sampledTraces = Warning{
 		Problem: "service appears to sample its traces, so its metrics are too low",
-		Remedy:  "set OTEL_TRACES_SAMPLER=always_on, or management.tracing.sampling.probability=1 for Spring Boot",
+		Remedy: "set OTEL_TRACES_SAMPLER=always_on, or management.tracing.sampling.probability=1 for Spring Boot, and remove any " +
+			"sampler from the Collector's pipeline for the receiver",
 	}
 	noActivity = Warning{
 		Problem: "service has sent no spans for LLM calls, tool calls, agent runs or evaluations",
@@ -126,6 +127,20 @@ func (r *Report) evidence(check Check) Evidence {
 	return Evidence{}
 }
 
+// sampledShare describes the share of its traces that the service sends, or returns "" if it seems to send all of them.
+func (r *Report) sampledShare() string {
+	stated := r.evidence(StatedSampling).oftenFails()
+	switch {
+	case stated && r.SamplingProbability > 0.5:
+		return fmt.Sprintf("%.3g%%", 100*r.SamplingProbability)
+	case stated:
+		return fmt.Sprintf("one in %.0f", 1/r.SamplingProbability)
+	case r.evidence(Sampling).Failing():
+		return fmt.Sprintf("one in %d", r.SampledOneIn)
+	}
+	return ""
+}
+
 // warningList collects the warnings that apply.
 type warningList []Warning
 
@@ -142,7 +157,7 @@ func (r *Report) warnings() []Warning {
 	inactive := r.evidence(NoActivity).Failing() && r.Evidence[NoActivity].LastPass == 0
 	agentsOnly := r.evidence(AgentWithoutCalls).alwaysFails(1)
 	list.addIf(r.unnamed(), unnamedService)
-	list.addIf(r.evidence(Sampling).Failing(), sampledTraces.with("sends", fmt.Sprintf("one in %d", r.SampledOneIn)))
+	list.addIf(r.sampledShare() != "", sampledTraces.with("sends", r.sampledShare()))
 	list.addIf(inactive, noActivity.with("instrumentations", r.Names.Instrumentations...))
 	list.addIf(agentsOnly, agentsWithoutCalls)
 	list.addIf(r.evidence(CallWithoutTokens).oftenFails(), callsWithoutTokens.with("models", r.Names.ModelsNoTokens...))

@@ -121,6 +121,7 @@ type testSpan struct {
 	attributes string
 	children   []testSpan
 	kind       int
+	traceState string
 	failed     bool
 	withheld   bool // the span is not sent, but its children are
 }
@@ -197,7 +198,7 @@ func (s *simulation) sendInTrace(resource, trace, parentID, id string, root test
 			spans = append(spans, map[string]any{
 				"traceId": trace, "spanId": id, "parentSpanId": parentID, "name": "x", "kind": sp.kind, "status": map[string]int{"code": status},
 				"startTimeUnixNano": fmt.Sprint(start.UnixNano()), "endTimeUnixNano": fmt.Sprint(start.Add(length).UnixNano()),
-				"attributes": encodeAttributes(sp.attributes),
+				"attributes": encodeAttributes(sp.attributes), "traceState": sp.traceState,
 			})
 		}
 	}

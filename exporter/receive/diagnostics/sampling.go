@@ -5,9 +5,37 @@ import (
 	"encoding/hex"
 	"math"
 	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
-// samplingDetector detects whether a service samples its traces. A ratio-based sampler derives a
+// observeSampling tests whether a span was sampled. It guesses from the trace ID only if no sampler has recorded its probability.
+func (s *service) observeSampling(step *traces.Step, arrival time.Time) {
+	probability, stated := step.SamplingProbability()
+	if step.Kind() == event.LLMCalled { // other traces, such as health checks, may be sampled without harm
+		sampled := stated && probability < 1
+		s.record(tracesummary.StatedSampling, sampled, arrival)
+		if sampled {
+			s.SamplingProbability = probability
+		}
+		if stated {
+			s.record(tracesummary.Sampling, false, arrival)
+		}
+	}
+	if stated || step.IsScore() || !s.sampling.observe(step.Trace()) {
+		return
+	}
+	oneIn := s.sampling.oneIn()
+	s.record(tracesummary.Sampling, oneIn > 1, arrival)
+	if oneIn > 1 {
+		s.SampledOneIn = oneIn
+	}
+}
+
+// samplingDetector detects from trace IDs whether a service samples its traces. A ratio-based sampler derives a
 // number from the trace ID and keeps the trace if the number is below a threshold, so the highest
 // number seen reveals the ratio.
 //
@@ -39,6 +67,10 @@ func (s *samplingDetector) observe(trace string) (changed bool) {
 		return false
 	}
 	if _, err := hex.Decode(id[:], []byte(trace)); err != nil {
+		return false
+	}
+	// Tracers with IDs of at most 64 bits pad them with zeros, or with a timestamp and zeros. Their range is unknown.
+	if binary.BigEndian.Uint32(id[4:]) == 0 {
 		return false
 	}
 	low := binary.BigEndian.Uint64(id[8:])

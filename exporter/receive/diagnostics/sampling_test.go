@@ -43,3 +43,61 @@ func TestEverySamplerIsDetectedFromTraceIDs(t *testing.T) {
 		}
 	}
 }
+
+func TestSamplingIsReportedUntilItIsTurnedOff(t *testing.T) {
+	s := newSimulation(t)
+	for range samplingWindow + 1 {
+		id := s.newID(16)
+		s.sendInTrace(shop, id[:16]+"0"+id[17:], "", s.newID(8), call)
+	}
+	s.wait(warningDeadline)
+	require.Regexp(t, `OTEL_TRACES_SAMPLER=always_on.* service=shop sends="one in 1\d"`, s.log.String())
+	require.Len(t, s.warnings(), 1)
+	s.send(shop, times(20, call)...)
+	s.wait(warningDeadline)
+	require.Empty(t, s.warnings())
+}
+
+func TestSequentialTraceIDsAreNotTakenForSampling(t *testing.T) {
+	s := newSimulation(t)
+	for i := range 30 {
+		s.sendInTrace(shop, fmt.Sprintf("%032x", i+1), "", s.newID(8), call)
+	}
+	s.wait(warningDeadline)
+	require.Empty(t, s.warnings())
+}
+
+func TestRecordedProbabilityIsReportedUntilSamplingIsTurnedOff(t *testing.T) {
+	for state, want := range map[string]string{"ot=th:c": "(sends: one in 4)", "ot=th:199a": "(sends: 90%)"} {
+		t.Run(state, func(t *testing.T) {
+			s := newSimulation(t)
+			s.send(shop, testSpan{attributes: call.attributes, traceState: state})
+			s.wait(warningDeadline)
+			require.Contains(t, s.report(), want)
+			s.send(shop, call)
+			s.wait(warningDeadline)
+			require.Empty(t, s.warnings())
+		})
+	}
+}
+
+func TestLowTraceIDsAreNotAlwaysSampling(t *testing.T) {
+	for name, c := range map[string]struct {
+		prefix string
+		root   testSpan
+	}{
+		"timestamp and short ID": {"6ae7d280000000000", call},
+		"padded short ID":        {"00000000000000000", call},
+		"the sampler keeps all":  {"6ae7d2806ae7d2800", testSpan{attributes: call.attributes, traceState: "ot=th:0"}},
+		"sampled health checks":  {"6ae7d2806ae7d2800", testSpan{attributes: "http.request.method=GET", kind: serverKind, traceState: "ot=th:f"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSimulation(t)
+			for range samplingWindow {
+				s.sendInTrace(shop, c.prefix+s.newID(16)[len(c.prefix):], "", s.newID(8), c.root)
+			}
+			s.wait(warningDeadline)
+			require.Empty(t, s.warnings())
+		})
+	}
+}

@@ -129,12 +129,7 @@ func (s *service) observeStep(step *traces.Step, arrival time.Time) {
 	s.Counts.Translated++
 	s.changed = true
 	s.observeKnownScales(step, arrival)
-	if !step.IsScore() && s.sampling.observe(step.Trace()) {
-		n := s.sampling.oneIn()
-		if s.record(tracesummary.Sampling, n > 1, arrival); n > 1 {
-			s.SampledOneIn = n
-		}
-	}
+	s.observeSampling(step, arrival)
 	if !s.active && !step.Ignored() {
 		s.active, s.Names.Instrumentations = true, nil
 		s.record(tracesummary.NoActivity, false, arrival)

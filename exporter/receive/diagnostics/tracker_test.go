@@ -185,29 +185,6 @@ func TestEvidenceOfSeveralReceiversIsMerged(t *testing.T) {
 	require.Contains(t, first.report(), "1 LLM call (100 input and 20 output tokens), 0 tool calls in 3 spans")
 }
 
-func TestSamplingIsReportedUntilItIsTurnedOff(t *testing.T) {
-	s := newSimulation(t)
-	for range samplingWindow + 1 {
-		id := s.newID(16)
-		s.sendInTrace(shop, id[:16]+"0"+id[17:], "", s.newID(8), call)
-	}
-	s.wait(warningDeadline)
-	require.Regexp(t, `OTEL_TRACES_SAMPLER=always_on.* service=shop sends="one in 1\d"`, s.log.String())
-	require.Len(t, s.warnings(), 1)
-	s.send(shop, times(20, call)...)
-	s.wait(warningDeadline)
-	require.Empty(t, s.warnings())
-}
-
-func TestSequentialTraceIDsAreNotTakenForSampling(t *testing.T) {
-	s := newSimulation(t)
-	for i := range 30 {
-		s.sendInTrace(shop, fmt.Sprintf("%032x", i+1), "", s.newID(8), call)
-	}
-	s.wait(warningDeadline)
-	require.Empty(t, s.warnings())
-}
-
 func TestSilentServiceCausesNoSummariesAndIsForgotten(t *testing.T) {
 	s := newSimulation(t)
 	s.send(shopChats, turn("c", "", call))

@@ -161,6 +161,7 @@ func (d *Decoder) spanOf(s *trace.Span, scope string, from *Resource, encode fun
 	in.spanKind, in.remote, in.start, in.end = s.Kind, s.Flags&isRemote != 0, s.StartTimeUnixNano, s.EndTimeUnixNano
 	selector := d.forSpan(in, nil)
 	in.status, in.attrs = s.Status.GetCode(), selector.selectFrom(s.Attributes)
+	in.noteTraceState(s.TraceState)
 	in.noteStatusMessage(s.Status.GetMessage())
 	for _, e := range s.Events {
 		in.addEvent(spanEvent{e.Name, e.TimeUnixNano, d.attributesOf(e.Attributes, scope)})

@@ -102,7 +102,7 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 	selector := w.decoder.forSpan(s, w.attrs[:0])
 	var storage [3][16]byte // IDs must be copied because the buffer is reused
 	traceID, spanID, parentID := storage[0][:0], storage[1][:0], storage[2][:0]
-	var statusMessage string
+	var traceState, statusMessage string
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
@@ -111,6 +111,8 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 			}
 		case 2:
 			spanID = append(spanID[:0], w.raw()...)
+		case 3:
+			traceState = w.text()
 		case 4:
 			parentID = append(parentID[:0], w.raw()...)
 		case 5:
@@ -169,6 +171,7 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 	w.attrs = selector.finish()
 	s.attrs = append(s.attrs, w.attrs...)
 	clear(w.attrs) // the pool must not keep long values in memory
+	s.noteTraceState(traceState)
 	s.noteStatusMessage(statusMessage)
 	s.adoptEventUsage()
 	return s

@@ -54,6 +54,8 @@ func toOTLP(r Span) (*trace.Span, string) {
 			s.Status = &trace.Status{Code: trace.Status_STATUS_CODE_ERROR, Message: fmt.Sprint(v)}
 		case "scope": // a scope that contains a slash
 			scope = fmt.Sprint(v)
+		case "trace state":
+			s.TraceState = fmt.Sprint(v)
 		case "failed":
 			s.Status = &trace.Status{Code: trace.Status_STATUS_CODE_ERROR}
 		case "remote": // the parent is in another process
