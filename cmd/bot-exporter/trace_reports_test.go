@@ -37,7 +37,7 @@ func TestCheckTreatsSavedTracesLikeAReceiverWithTheSameFlags(t *testing.T) {
 	for flags, want := range map[string]string{
 		"":             "Warning: service sends conversation IDs but has not enabled chat metrics",
 		"--chats=shop": "looks like a user ID (attributes: app.visitor_id)",
-		chats:          "Found: 1 chat, 1 user, 1 user message, 1 bot message, 0 handovers, 1 LLM call (9 input",
+		chats:          "Found: 1 chat, 1 user, 1 user message, 1 bot message, 1 LLM call (9 input",
 
 		chats + "--receive.chats.human-tool=page_staff":                "1 handover,",
 		chats + "--receive.chats.conversation-attribute=app.dialog_id": "conversation from app.dialog_id, user from app.visitor_id",
@@ -89,8 +89,8 @@ func TestWarningsOfSeparateReceiversReachTheExporterAndCheck(t *testing.T) {
 
 	const warning = "looks like a conversation ID (attributes: app.dialog_id)"
 	d.Until("the status page shows the warning", func() bool { return shows(d, "/", warning) && shows(d, "/", "2 LLM calls") })
-	require.True(t, shows(reader, "/-/status", "Warning: service has chat metrics enabled but sends no conversation ID"))
-	require.Equal(t, 1, strings.Count(reader.Err.String(), "sends no conversation ID"))
+	require.True(t, shows(reader, "/-/status", "Warning: service has LLM calls that belong to no turn"))
+	require.Equal(t, 1, strings.Count(reader.Err.String(), "belong to no turn"))
 	require.True(t, shows(standby, "/-/status", "No warnings."))
 	code, out, totals := runProgram(t, "", "check", "--nats", "--nats.url="+url)
 	require.Zero(t, code)

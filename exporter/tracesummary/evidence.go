@@ -1,24 +1,27 @@
 package tracesummary
 
-import "math/bits"
+import (
+	"fmt"
+	"math/bits"
+)
 
 // Check names a property of a service's traces that a receiver tests repeatedly, for example on each LLM call or each turn.
 type Check string
 
-// These are the checks. Each is named after the problem that makes it fail.
+// These are the checks. Each is named after the problem that makes it fail. The values must not change, because streams hold them.
 const (
-	NoActivity           Check = "no_activity"
-	AgentWithoutCalls    Check = "agent_without_calls"
+	NoCalls              Check = "no_activity"
 	CallWithoutTokens    Check = "call_without_tokens"
 	Sampling             Check = "sampling"
 	StatedSampling       Check = "stated_sampling"
 	ChatsNotEnabled      Check = "chats_not_enabled"
-	NoConversation       Check = "no_conversation"
+	CallOutsideTurn      Check = "no_conversation"
 	NoUser               Check = "no_user"
 	SharedConversation   Check = "shared_conversation"
 	ConnectionTurn       Check = "connection_turn"
 	SeveralMessages      Check = "several_messages"
 	TurnWithoutCalls     Check = "turn_without_calls"
+	UncountedTool        Check = "uncounted_tool"
 	AnswerWithoutMessage Check = "answer_without_message"
 	StrayHandover        Check = "stray_handover"
 	UnlistedHandoverTool Check = "unlisted_handover_tool"
@@ -35,6 +38,8 @@ type Evidence struct {
 	Results  uint8  `json:"results"`                  // number of results in Failures
 	Last     int64  `json:"last"`                     // time of the newest result
 	LastPass int64  `json:"last_pass,omitzero"`       // 0 if the check has never passed
+	// Passed is set if the check has passed in the receiver that made the results. LastPass also covers other receivers.
+	Passed bool `json:"passed,omitzero"`
 	// Settled is set once the first failure is so old that the spans which could disprove it would have arrived.
 	Settled bool `json:"settled,omitzero"`
 }
@@ -46,6 +51,7 @@ func (e *Evidence) Add(failed bool, at int64) {
 		e.Failures |= 1
 	} else {
 		e.LastPass = at
+		e.Passed = true
 	}
 }
 
@@ -87,4 +93,19 @@ func (e Evidence) oftenFails() bool {
 		longest, rest = max(longest, run), rest>>run>>1
 	}
 	return current <= 2*longest
+}
+
+// hasLargeGap reports whether more than a quarter of the recent results are failures, and at least n of them. Unlike with
+// oftenFails, their order does not matter. If there are only failures, one fewer is enough.
+func (e Evidence) hasLargeGap(n int) bool {
+	if !e.Passed {
+		return e.alwaysFails(max(1, n-1))
+	}
+	failures := bits.OnesCount64(e.Failures)
+	return failures >= n && 4*failures > int(e.Results)
+}
+
+// share describes the recent failures, as in "5 of 14".
+func (e Evidence) share() string {
+	return fmt.Sprintf("%d of %d", bits.OnesCount64(e.Failures), e.Results)
 }

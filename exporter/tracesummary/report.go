@@ -34,12 +34,21 @@ func (r *Report) Found() string {
 		if c.LowerBound {
 			chats = "at least " + count(c.Chats, "chat") + " and " + users
 		}
-		parts = append(parts, chats, count(c.UserMessages, "user message"), count(c.BotMessages, "bot message"),
-			count(c.Handovers, "handover"))
+		parts = append(parts, chats, count(c.UserMessages, "user message"), count(c.BotMessages, "bot message"))
+		if c.Handovers > 0 { // traces cannot show that there was no handover
+			parts = append(parts, count(c.Handovers, "handover"))
+		}
 	}
 	parts = append(parts, fmt.Sprintf("%s (%d input and %d output tokens)", count(c.Calls, "LLM call"), c.InputTokens, c.OutputTokens),
 		count(c.ToolCalls, "tool call"))
-	return strings.Join(parts, ", ") + " in " + count(max(c.Spans, c.Translated), "span")
+	found := strings.Join(parts, ", ") + " in " + count(max(c.Spans, c.Translated), "span")
+	if c.CallsOutsideTurns > 0 {
+		found += "; " + count(c.CallsOutsideTurns, "LLM call") + " outside any turn"
+	}
+	if c.UncountedTools > 0 {
+		found += "; " + count(c.UncountedTools, "tool request") + " without a tool call"
+	}
+	return found
 }
 
 // Attributes says which attributes supplied the conversation, the user, the version and, if there is one, the segment.
@@ -93,9 +102,11 @@ func (r *Report) Unavailable() (list []string) {
 		add(true, chats+"no turn with a conversation ID was found")
 	default:
 		add(c.Users == 0, "unique and returning users, because no turn has a user ID")
-		add(c.Handovers == 0, "handovers, because no turn has called a handover tool")
+		add(c.Handovers == 0, "handovers and containment, because "+r.reasonForNoHandovers())
 		add(c.Ratings == 0, "feedback and satisfaction, because no rating was found")
 	}
+	add(len(r.Names.IgnoredID) > 0, "messages in requests that have "+strings.Join(r.Names.IgnoredID, " or ")+
+		" but no LLM call, because page views can have that ID too; "+ignoredIDRemedy)
 	switch {
 	case c.Calls == 0:
 		add(true, "LLM calls, tokens and cost, because no span is an LLM call")
@@ -111,9 +122,23 @@ func (r *Report) Unavailable() (list []string) {
 	return list
 }
 
+// CountsChats reports whether the bot's chats come only from its traces.
+func (r *Report) CountsChats() bool { return r.ChatMode == ChatsEnabled && !r.sendsChatEvents }
+
+func (r *Report) reasonForNoHandovers() string {
+	switch {
+	case r.Counts.UncountedTools > 0:
+		return "the model has requested tools that no span names; " + toolSpanRemedy
+	case r.Counts.ToolCalls == 0:
+		return "no span names a tool; if the bot has tools, " + toolSpanRemedy
+	}
+	return "none of the tools in the turns is known as a handover tool; if the bot has such a tool, give it a span and name it in " +
+		"--receive.chats.human-tool"
+}
+
 func (r *Report) reasonForNoToolCalls() string {
 	if len(r.Names.UnrecognizedTool) == 0 {
-		return "none was found"
+		return "no span names a tool"
 	}
 	return "the spans that name a tool in " + strings.Join(r.Names.UnrecognizedTool, " or ") + " are not marked as tool calls; set " +
 		"gen_ai.operation.name to execute_tool on the span of each tool call"

@@ -61,6 +61,10 @@ type Counts struct {
 	InputTokens  uint64 `json:"input_tokens,omitzero"`
 	OutputTokens uint64 `json:"output_tokens,omitzero"`
 	ToolCalls    uint64 `json:"tool_calls,omitzero"`
+
+	CallsOutsideTurns uint64 `json:"calls_outside_turns,omitzero"` // without embeddings and similar calls
+	UncountedTools    uint64 `json:"uncounted_tools,omitzero"`     // requests of the model for which no tool call was counted
+	InstantReplies    uint64 `json:"instant_replies,omitzero"`     // replies that came too fast for an LLM call
 }
 
 // Names holds names from a service's spans, oldest first. It never holds the value of an ID attribute.
@@ -75,8 +79,10 @@ type Names struct {
 	UnreadUser         []string `json:"unread_user,omitempty"`
 	// UnrecognizedTool lists the attributes that name a tool on spans that were not recognized as tool calls.
 	UnrecognizedTool []string `json:"unrecognized_tool,omitempty"`
+	// IgnoredID lists the attributes, such as session.id, of requests that are no turns because they have no LLM call.
+	IgnoredID []string `json:"ignored_id,omitempty"`
 
-	Instrumentations []string `json:"instrumentations,omitempty"` // instrumentations whose spans were ignored
+	Instrumentations []string `json:"instrumentations,omitempty"` // those that sent spans before the first LLM call
 	ModelsNoTokens   []string `json:"models_no_tokens,omitempty"` // models that had successful calls without tokens
 	UnlistedTools    []string `json:"unlisted_tools,omitempty"`   // tools whose names suggest a handover
 	UnknownScale     []string `json:"unknown_scale,omitempty"`    // evaluators and feedback names whose scale is guessed
@@ -84,7 +90,7 @@ type Names struct {
 
 func (n *Names) lists() []*[]string {
 	return []*[]string{&n.Conversation, &n.User, &n.Version, &n.Segment, &n.UnreadConversation, &n.UnreadUser, &n.Instrumentations,
-		&n.ModelsNoTokens, &n.UnlistedTools, &n.UnrecognizedTool, &n.UnknownScale}
+		&n.ModelsNoTokens, &n.UnlistedTools, &n.UnrecognizedTool, &n.UnknownScale, &n.IgnoredID}
 }
 
 // WithName returns a list of [Names] that contains the name. If the list is full, its oldest name is dropped. WithName never modifies
@@ -140,4 +146,7 @@ func (c *Counts) add(o Counts) {
 	c.InputTokens += o.InputTokens
 	c.OutputTokens += o.OutputTokens
 	c.ToolCalls += o.ToolCalls
+	c.CallsOutsideTurns += o.CallsOutsideTurns
+	c.UncountedTools += o.UncountedTools
+	c.InstantReplies += o.InstantReplies
 }

@@ -37,14 +37,6 @@ var (
 		Remedy: "set OTEL_TRACES_SAMPLER=always_on, or management.tracing.sampling.probability=1 for Spring Boot, and remove any " +
 			"sampler from the Collector's pipeline for the receiver",
 	}
-	noActivity = Warning{
-		Problem: "service has sent no spans for LLM calls, tool calls, agent runs or evaluations",
-		Remedy:  "to see why each span is ignored, save the traces to a file and run bot-exporter check FILE",
-	}
-	agentsWithoutCalls = Warning{
-		Problem: "service reports agent runs but no LLM calls",
-		Remedy:  "also instrument the LLM client library, such as openai or anthropic",
-	}
 	callsWithoutTokens = Warning{
 		Problem: "service reports successful LLM calls without token counts, so their tokens and cost are missing",
 		Remedy: "if the calls are streamed from an OpenAI-compatible API, enable include_usage in stream_options; otherwise, " +
@@ -61,14 +53,10 @@ var (
 			"path /BOT/CHANNEL/v1/traces and name the bot in --receive.chats. If the bot sends its chats as events or needs no " +
 			"chat metrics, set bot.chats=false",
 	}
-	noConversation = Warning{
-		Problem: "service has chat metrics enabled but sends no conversation ID, so no chats are counted",
-		Remedy:  "set gen_ai.conversation.id or session.id on the span that handles each user message",
-	}
 	unreadConversation = Warning{
 		Problem: "service sends no known conversation attribute, but has another attribute that looks like a conversation ID",
 		Remedy: "if the attribute identifies the conversation, name it in --receive.chats.conversation-attribute; otherwise, " +
-			noConversation.Remedy,
+			turnSpanRemedy,
 	}
 	noUser = Warning{
 		Problem: "service sends no user ID, so every chat is counted as a new user and there are no returning users",
@@ -90,10 +78,6 @@ var (
 	severalMessages = Warning{
 		Problem: "service has turns that contain several user messages, so too few messages are counted and response times are too long",
 		Remedy:  "start a span for each user message, and set the conversation ID on that span instead of a span around the whole chat",
-	}
-	turnsWithoutCalls = Warning{
-		Problem: "service has turns without LLM calls",
-		Remedy:  "instrument the LLM client library, and make the calls while the span of the turn is the current span",
 	}
 	answersWithoutMessages = Warning{
 		Problem: "service has answers but no user messages, so its chats never start",
@@ -150,16 +134,14 @@ func (l *warningList) addIf(applies bool, w Warning) {
 	}
 }
 
-// warnings returns the warnings that apply to the service. If one mistake makes several checks fail, it reports only the cause.
+// warnings returns the warnings that apply to the service.
 func (r *Report) warnings() []Warning {
 	var list warningList
-	// A service that has shown activity is only idle if it later sends nothing but other spans.
-	inactive := r.evidence(NoActivity).Failing() && r.Evidence[NoActivity].LastPass == 0
-	agentsOnly := r.evidence(AgentWithoutCalls).alwaysFails(1)
 	list.addIf(r.unnamed(), unnamedService)
 	list.addIf(r.sampledShare() != "", sampledTraces.with("sends", r.sampledShare()))
-	list.addIf(inactive, noActivity.with("instrumentations", r.Names.Instrumentations...))
-	list.addIf(agentsOnly, agentsWithoutCalls)
+	if gap, ok := r.gapBetweenCallsAndTurns(); ok {
+		list = append(list, gap)
+	}
 	list.addIf(r.evidence(CallWithoutTokens).oftenFails(), callsWithoutTokens.with("models", r.Names.ModelsNoTokens...))
 	list.addIf(r.evidence(UnknownScale).Failing(), unknownScale.with("names", r.Names.UnknownScale...))
 	list.addIf(r.evidence(ChatsNotEnabled).oftenFails() && !r.sendsChatEvents, chatsNotEnabled.with("attributes", r.Names.Conversation...))
@@ -167,13 +149,9 @@ func (r *Report) warnings() []Warning {
 		return list
 	}
 
-	unread := r.Names.UnreadConversation
-	if r.evidence(NoConversation).alwaysFails(1) || inactive && r.Counts.Chats == 0 && len(unread) > 0 {
-		list.addIf(len(unread) == 0, noConversation)
-		list.addIf(len(unread) > 0, unreadConversation.with("attributes", unread...))
-		return list
-	}
-	if unread = r.Names.UnreadUser; r.evidence(NoUser).alwaysFails(1) {
+	tools := r.evidence(UncountedTool)
+	list.addIf(tools.hasLargeGap(minUncountedTools), uncountedTools.with("requests", tools.share()))
+	if unread := r.Names.UnreadUser; r.evidence(NoUser).alwaysFails(1) {
 		list.addIf(len(unread) == 0, noUser)
 		list.addIf(len(unread) > 0, unreadUser.with("attributes", unread...))
 	}
@@ -182,7 +160,6 @@ func (r *Report) warnings() []Warning {
 	list.addIf(wholeConnections, connectionTurn)
 	list.addIf(r.evidence(SeveralMessages).oftenFails() && !wholeConnections, severalMessages)
 	// The first turns of a correct bot may be a canned reply and a greeting.
-	list.addIf(r.evidence(TurnWithoutCalls).alwaysFails(2) && !inactive && !agentsOnly, turnsWithoutCalls)
 	list.addIf(r.evidence(AnswerWithoutMessage).alwaysFails(3), answersWithoutMessages)
 	list.addIf(r.evidence(StrayHandover).oftenFails(), strayHandover)
 	list.addIf(r.evidence(UnlistedHandoverTool).alwaysFails(1), unlistedHandoverTool.with("tools", r.Names.UnlistedTools...))

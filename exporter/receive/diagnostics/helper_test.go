@@ -62,7 +62,9 @@ func (s *simulation) post(request []byte, chats bool) {
 		return nil
 	}))
 	if s.Received(spans, span.Path{}, chats); chats {
-		s.assembler.Add(spans, span.Path{}, s.now.UnixNano())
+		stored, err := span.Unpack(span.Pack(spans))
+		require.NoError(s.t, err)
+		s.assembler.Add(stored, span.Path{}, s.now.UnixNano())
 		return
 	}
 	var o traces.Outcome
@@ -121,6 +123,7 @@ type testSpan struct {
 	attributes string
 	children   []testSpan
 	kind       int
+	quick      bool // the root span takes a millisecond instead of half a second
 	traceState string
 	failed     bool
 	withheld   bool // the span is not sent, but its children are
@@ -202,7 +205,11 @@ func (s *simulation) sendInTrace(resource, trace, parentID, id string, root test
 			})
 		}
 	}
-	add(root, parentID, id, s.now.Add(-time.Second/2), time.Second/2)
+	length := time.Second / 2
+	if root.quick {
+		length = time.Millisecond
+	}
+	add(root, parentID, id, s.now.Add(-length), length)
 	request, err := json.Marshal(map[string]any{"resourceSpans": []any{map[string]any{
 		"resource":   map[string]any{"attributes": encodeAttributes(resource)},
 		"scopeSpans": []any{map[string]any{"scope": map[string]string{"name": "library"}, "spans": spans}},

@@ -23,13 +23,14 @@ const (
 
 // trueWarnings lists the recordings that lack something, and a part of each warning that they must get. No other recording may get any.
 var trueWarnings = map[string][]string{
-	"chats/chainlit":      {noTokens},
-	"chats/gradio":        {noTokens},
-	"chats/librechat":     {"has no name"},
-	"chats/openai-agents": {noUser},
-	"chats/parlant":       {"no spans for LLM calls", noUser},
-	"chats/orphans":       {"parent span does not arrive"},
-	"chats/spring-ai":     {noUser},
+	"chats/chainlit":           {noTokens},
+	"chats/gradio":             {noTokens},
+	"chats/librechat":          {"has no name"},
+	"chats/open-webui-litellm": {"request tools without a span"},
+	"chats/openai-agents":      {noUser},
+	"chats/parlant":            {"no spans for LLM calls", noUser},
+	"chats/orphans":            {"parent span does not arrive"},
+	"chats/spring-ai":          {noUser},
 
 	"instrumentations/google-adk":                {chatsNotEnabled},
 	"instrumentations/python-adk":                {chatsNotEnabled},

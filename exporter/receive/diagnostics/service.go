@@ -20,9 +20,8 @@ type service struct {
 	chats, users distinctSet
 	sampling     samplingDetector
 	shared       conversationRun
-	inspected    int    // spans received since the last flush
-	lastTrace    uint64 // hash of the last trace in which LLM calls were expected
-	active       bool   // a span has produced an event
+	inspected    int // spans received since the last flush
+	totals       totals
 
 	// promptTurnAt and lateTurnAt are when the last turn was counted with and without its parent span.
 	promptTurnAt, lateTurnAt time.Time
@@ -78,6 +77,11 @@ func (s *service) recordWithDelay(name tracesummary.Check, failed bool, arrival 
 	}
 }
 
+// restart discards the results of a check.
+func (s *service) restart(name tracesummary.Check, arrival time.Time) {
+	s.checks[name] = &check{Evidence: tracesummary.Evidence{Last: arrival.UnixMilli()}}
+}
+
 // addName adds a name to a list of the summary. It copies the name, which may share memory with a request.
 func addName(list *[]string, name string) {
 	if name == "" || slices.Contains(*list, name) {
@@ -130,10 +134,7 @@ func (s *service) observeStep(step *traces.Step, arrival time.Time) {
 	s.changed = true
 	s.observeKnownScales(step, arrival)
 	s.observeSampling(step, arrival)
-	if !s.active && !step.Ignored() {
-		s.active, s.Names.Instrumentations = true, nil
-		s.record(tracesummary.NoActivity, false, arrival)
-	}
+	s.observeActivity(step, arrival)
 	if s.Counts.ToolCalls == 0 {
 		addName(&s.Names.UnrecognizedTool, step.UnrecognizedToolAttribute())
 	}
@@ -141,13 +142,21 @@ func (s *service) observeStep(step *traces.Step, arrival time.Time) {
 		return
 	}
 	s.ChatMode = tracesummary.ChatsEnabled
-	if step.IsStrayHandover() {
+	assembled := step.Assembled()
+	if assembled.IsStrayHandover() && len(s.chats) > 0 { // without any turns, the handover is not the mistake
 		s.record(tracesummary.StrayHandover, true, arrival)
 	}
+	if assembled.IsLateCall() {
+		s.observeLateCall(arrival)
+	}
+	if attribute := assembled.IgnoredID(); attribute != "" && step.IsRoot() && !step.IsRoutine() {
+		addName(&s.Names.IgnoredID, attribute)
+	}
 	switch {
-	case step.InLateTurn():
+	case !step.InTurn():
+	case assembled.Turn().IsLate():
 		s.lateTurnAt = arrival
-	case step.InTurn():
+	default:
 		s.promptTurnAt = arrival
 	}
 }
@@ -174,16 +183,6 @@ func (s *service) observeUnknownScales(step *traces.Step, arrival time.Time) {
 	}
 }
 
-// observeInactivity records an ignored span of a service whose spans have not produced any event yet.
-func (s *service) observeInactivity(step *traces.Step, arrival time.Time) {
-	addName(&s.Names.Instrumentations, step.Scope())
-	delay := slowSettleTime    // the span may be a part of a slow first turn
-	if step.MayBeWholeTurn() { // the LLM calls of this trace would have ended by now
-		delay = settleTime
-	}
-	s.recordWithDelay(tracesummary.NoActivity, true, arrival, delay)
-}
-
 func (s *service) observeEvent(e *traces.Emitted, isHandoverTool func(string) bool, arrival time.Time) {
 	s.changed = true
 	switch e.Kind {
@@ -205,7 +204,9 @@ func (s *service) observeEvent(e *traces.Emitted, isHandoverTool func(string) bo
 			s.record(tracesummary.UnlistedHandoverTool, true, arrival)
 		}
 	case event.AgentFinished:
-		s.expectTurn(e.Step, arrival)
+		if s.Counts.Calls == 0 { // another service may report the calls
+			s.compareCall(e.Step, arrival)
+		}
 	case event.LLMCalled:
 		s.observeCall(e, arrival)
 	}
@@ -218,17 +219,17 @@ func (s *service) observeCall(e *traces.Emitted, arrival time.Time) {
 	if e.Priced {
 		s.Counts.PricedCalls++
 	}
-	s.record(tracesummary.AgentWithoutCalls, false, arrival)
+	s.record(tracesummary.NoCalls, false, arrival)
 	// Embeddings and similar calls often run outside chats, and many providers report no tokens for them.
 	if e.Operation == event.OperationEmbeddings || e.Operation == event.OperationOther {
 		return
 	}
-	s.expectTurn(e.Step, arrival)
+	s.compareCall(e.Step, arrival)
+	if e.Step.InChats() && !e.Step.InTurn() {
+		s.Counts.CallsOutsideTurns++
+	}
 	if e.HasChat && !e.Step.InChats() && s.ChatMode == tracesummary.ChatsUnset {
 		s.record(tracesummary.ChatsNotEnabled, true, arrival)
-	}
-	if e.Step.InTurn() { // Turn.Calls lacks the calls that are derived from the token counts of an agent run
-		s.record(tracesummary.TurnWithoutCalls, false, arrival)
 	}
 	if e.Step.Succeeded() {
 		missing := e.InputTokens+e.OutputTokens == 0
@@ -238,30 +239,21 @@ func (s *service) observeCall(e *traces.Emitted, arrival time.Time) {
 	}
 }
 
-// expectTurn records an LLM call or agent run that belongs to no turn, although its service has enabled chat metrics.
-func (s *service) expectTurn(step *traces.Step, arrival time.Time) {
-	if step.InChats() && !step.InTurn() {
-		s.record(tracesummary.NoConversation, true, arrival)
-	}
-}
-
 // observeTurn records a turn, given the hashes of its conversation ID and user ID.
 func (s *service) observeTurn(t *turns.Summary, conversation, user uint64, arrival time.Time) {
+	s.compareTools(t, arrival)
+	if t.Resumed {
+		return
+	}
+	s.compareTurn(t, arrival)
 	s.chats.add(conversation)
 	s.users.add(user)
 	addName(&s.Names.Conversation, t.ConversationAttribute)
 	addName(&s.Names.User, t.UserAttribute)
-	if c := s.checks[tracesummary.NoConversation]; c != nil && c.Settled && c.LastPass == 0 {
-		s.record(tracesummary.StrayHandover, false, arrival) // the earlier handovers had no turn only because there were no turns
-	}
-	s.record(tracesummary.NoConversation, false, arrival)
 	s.record(tracesummary.ConnectionTurn, t.Connection, arrival)
 	s.record(tracesummary.SeveralMessages, t.SeveralMessages, arrival)
 	if t.Asked || t.Answered {
 		s.record(tracesummary.AnswerWithoutMessage, !t.Asked, arrival)
-	}
-	if t.Calls > 0 || t.Answered {
-		s.record(tracesummary.TurnWithoutCalls, t.Calls == 0, arrival)
 	}
 	if t.Asked {
 		delay := settleTime

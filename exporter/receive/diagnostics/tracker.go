@@ -132,17 +132,20 @@ func (t *Tracker) Translated(o *traces.Outcome) {
 	if len(o.Steps) == 0 || o.Steps[0].InChats() { // the spans have already waited for late spans
 		arrival = arrival.Add(-turns.GracePeriod)
 	}
-	t.observeSteps(o.Steps, &services, arrival)
-	for i := range o.Events {
-		e := &o.Events[i]
-		if s := services.get(e.Step.Bot()); s != nil {
-			s.observeEvent(e, t.isHandoverTool, arrival)
-		}
-	}
 	for i := range o.Turns {
 		turn := &o.Turns[i]
 		if s := services.get(turn.Service); s != nil {
 			s.observeTurn(turn, t.hash(turn.Conversation), t.hash(turn.User), arrival)
+			if !turn.HasCalls && s.Counts.Calls == 0 {
+				s.totals.lastTrace = t.hash(turn.Trace)
+			}
+		}
+	}
+	t.observeSteps(o.Steps, &services, arrival)
+	for i := range o.Events {
+		e := &o.Events[i]
+		if s := services.get(e.Bot); s != nil {
+			s.observeEvent(e, t.isHandoverTool, arrival)
 		}
 	}
 }
@@ -158,7 +161,8 @@ func (t *Tracker) observeSteps(steps []*traces.Step, services *serviceCache, arr
 			trace := t.hash(step.Trace())
 			*t.slotOf(trace) = trace
 		}
-		if s.observeStep(step, arrival); !s.active && step.IsRoutine() {
+		s.observeStep(step, arrival)
+		if !s.totals.active && step.IsRoutine() {
 			if routine == nil {
 				routine = map[uint64]bool{}
 			}
@@ -171,13 +175,13 @@ func (t *Tracker) observeSteps(steps []*traces.Step, services *serviceCache, arr
 			continue
 		}
 		s.observeUnknownScales(step, arrival) // after all known scales, so that their order does not matter
-		switch {
-		case step.IsAgent() && !step.IsCall() && step.Succeeded():
-			s.lastTrace = t.hash(step.Trace())
-			s.record(tracesummary.AgentWithoutCalls, !t.hasCalls(s.lastTrace), arrival)
-		case !s.active && !routine[t.hash(step.Trace())]:
-			s.lastTrace = t.hash(step.Trace())
-			s.observeInactivity(step, arrival)
+		if !s.hasPassed(tracesummary.NoCalls) {
+			addName(&s.Names.Instrumentations, step.Scope())
+		}
+		isAgentRun := step.IsAgent() && !step.IsCall() && step.Succeeded()
+		isUnexplained := !s.totals.active && !routine[t.hash(step.Trace())]
+		if isAgentRun || isUnexplained {
+			s.expectCalls(step, t.hash(step.Trace()), arrival)
 		}
 	}
 }
@@ -238,10 +242,9 @@ func (t *Tracker) Reports() []tracesummary.Report {
 // settle updates the evidence that changes without new spans from the service.
 func (t *Tracker) settle(s *service, now time.Time) {
 	// A service needs no LLM calls of its own if another service, such as a gateway, reports the calls of its traces.
-	if t.hasCalls(s.lastTrace) {
-		s.record(tracesummary.NoActivity, false, now)
-		s.record(tracesummary.AgentWithoutCalls, false, now)
-		s.lastTrace = 0
+	if t.hasCalls(s.totals.lastTrace) {
+		s.record(tracesummary.NoCalls, false, now)
+		s.totals.lastTrace = 0
 	}
 	for _, c := range s.checks {
 		if !c.Settled && !c.settlesAt.IsZero() && !now.Before(c.settlesAt) {

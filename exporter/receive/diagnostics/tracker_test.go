@@ -31,16 +31,16 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 	const toneRange = " gen_ai.evaluation.score.max=5"
 	const tone = "gen_ai.evaluation.name=tone gen_ai.evaluation.score.label=ok gen_ai.evaluation.score.value="
 	good := sends(shopChats, turn("other", "u", call))
-	goodTurn := turns.Summary{Asked: true, Answered: true, Calls: 1}
+	goodTurn := turns.Summary{Asked: true, Answered: true, HasCalls: true}
 	for name, c := range map[string]struct {
 		mistake trial
 		want    string // a pattern for the warning, including its remedy
 		fix     trial
 	}{
 		"no name": {sends("", call), "has no name.*OTEL_SERVICE_NAME.*/BOT/CHANNEL", sends(shop, call)},
-		"unknown spans": {sends(shop, parent("", testSpan{})), `no spans for LLM calls.*\(instrumentations: library\).*check FILE`,
+		"unknown spans": {sends(shop, parent("", testSpan{})), `no spans for LLM calls.*\(instrumentations: library\).*supports its version`,
 			sends(shop, call)},
-		"agent without calls": {sends(shop, agent()), "agent runs but no LLM calls", sends(shop, agent(call))},
+		"agent without calls": {sends(shop, agent()), "no spans for LLM calls", sends(shop, agent(call))},
 		"no tokens":           {sends(shop, callNoTokens), `without token counts.*\(models: m\).*include_usage`, sends(shop, call)},
 		"unknown scale": {sends(shop, parent("", testSpan{attributes: tone + "4"}, testSpan{attributes: tone + "4" + toneRange})),
 			`unknown scale.*\(names: tone\).*gen_ai.evaluation.score.max`, sends(shop, testSpan{attributes: tone + "4" + toneRange})},
@@ -52,7 +52,7 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 			sends(shop, testSpan{attributes: "http.request.method=POST session.id=c", kind: serverKind, children: []testSpan{call}}),
 			`not enabled chat metrics.*attributes: session.id`, good},
 		"chats not wanted": {sends(shop, turn("c", "u", call)), "bot.chats=false", sends(shop+" bot.chats=false", turn("c", "u", call))},
-		"no conversation":  {sends(shopChats, parent("", call, tool("transfer_to_human"))), "sends no conversation ID", good},
+		"no conversation":  {sends(shopChats, parent("", call, tool("transfer_to_human"))), "belong to no turn.*span around each turn", good},
 		"unread conversation": {sends(shopChats, parent("app.dialog_id=1 app.visitor_id=2", call)),
 			`looks like a conversation ID \(attributes: app.dialog_id\).*--receive.chats.conversation-attribute`, good},
 		"no user": {sends(shopChats, times(2, turn("c", "", call))...), "sends no user ID", good},
@@ -60,7 +60,7 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 			`looks like a user ID \(attributes: app.visitor_id\).*--receive.chats.user-attribute`, good},
 		"shared conversation": {sends(shopChats, turn("flow", "a", call), turn("flow", "b", call), turn("flow", "a", call)),
 			"same conversation ID for all turns", good},
-		"turns without calls": {sends(shopChats, times(2, turn("c", "u", tool("search")))...), "turns without LLM calls", good},
+		"turns without calls": {sends(shopChats, times(2, turn("c", "u", tool("search")))...), "no spans for LLM calls", good},
 		"unlisted handover tool": {sends(shopChats, turn("c", "u", call, tool("escalateCase"))),
 			`\(tools: escalateCase\).*--receive.chats.human-tool`, sends(shopChats, turn("c", "u", call, tool("transfer_to_human")))},
 		"stray handover": {sends(shopChats, turn("c", "u", call), tool("transfer_to_human")), "handover tool outside any turn",
@@ -68,10 +68,10 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 		"marked WebSocket": {sends(shopChats, testSpan{attributes: "http.response.status_code=101 gen_ai.conversation.id=c user.id=u",
 			kind: serverKind, children: []testSpan{call, call}}), "whole WebSocket", good},
 		"missing parent": {sends(shopChats, times(2, withheld(parent("", turn("c", "u", call))))...), "10 to 30 minutes late", good},
-		"connection": {hasTurns(turns.Summary{Asked: true, Calls: 3, Connection: true, SeveralMessages: true}), "whole WebSocket",
+		"connection": {hasTurns(turns.Summary{Asked: true, HasCalls: true, Connection: true, SeveralMessages: true}), "whole WebSocket",
 			hasTurns(goodTurn)},
-		"several messages": {hasTurns(turns.Summary{Asked: true, Calls: 3, SeveralMessages: true}), "several user messages", hasTurns(goodTurn)},
-		"only answers":     {hasTurns(times(3, turns.Summary{Answered: true, Calls: 1})...), "answers but no user messages", hasTurns(goodTurn)},
+		"several messages": {hasTurns(turns.Summary{Asked: true, HasCalls: true, SeveralMessages: true}), "several user messages", hasTurns(goodTurn)},
+		"only answers":     {hasTurns(times(3, turns.Summary{Answered: true, HasCalls: true})...), "answers but no user messages", hasTurns(goodTurn)},
 	} {
 		t.Run(name, func(t *testing.T) {
 			s := newSimulation(t)
@@ -118,7 +118,7 @@ func TestCorrectSetupsNeverGetAWarning(t *testing.T) {
 		"browser session":           sends(shop, call, testSpan{attributes: "http.request.method=POST session.id=s", kind: serverKind}),
 		"second escalation tool": sends(shopChats,
 			turn("c", "u", call, tool("transfer_to_human")), turn("c", "u", call, tool("escalate_bug"))),
-		"greeting": hasTurns(turns.Summary{Answered: true, Calls: 1}, turns.Summary{Asked: true, Answered: true, Calls: 1}),
+		"greeting": hasTurns(turns.Summary{Answered: true, HasCalls: true}, turns.Summary{Asked: true, Answered: true, HasCalls: true}),
 		"chats as events": func(s *simulation) {
 			s.ChatEvent("shop")
 			s.board.AddChatEvent("shop")

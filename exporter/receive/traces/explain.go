@@ -131,6 +131,9 @@ func (s *Step) reasonForNoEvent() string {
 			cmp.Or(counted.Scope(), "the same process"))
 	case s.IsActivity():
 		return "duplicate of a span in an earlier request"
+	case s.InChats() && s.assembled.IgnoredID() != "":
+		return fmt.Sprintf("not a turn, because the span has %s but no LLM call; if it handles a user message, set gen_ai.conversation.id",
+			s.assembled.IgnoredID())
 	}
 	return s.IgnoredBecause()
 }

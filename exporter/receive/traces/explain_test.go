@@ -151,3 +151,11 @@ func TestControlFlowExceptionsAreNotErrors(t *testing.T) {
 		}
 	}
 }
+
+func TestRequestWithOnlyASessionIDGetsItsOwnReason(t *testing.T) {
+	request := spantest.Request(shop.With("bot.chats", true),
+		testSpan{"http/1", 0, 9, attrMap{"server": true, "http.request.method": "POST", "session.id": "s"}})
+	var reason string
+	require.NoError(t, Explain(request, event.Config{}, func(e Explanation) { reason = e.Reason }))
+	require.Equal(t, "not a turn, because the span has session.id but no LLM call; if it handles a user message, set gen_ai.conversation.id", reason)
+}

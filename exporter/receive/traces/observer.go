@@ -26,6 +26,7 @@ type Outcome struct {
 // Emitted holds the parts of an event that diagnostics need.
 type Emitted struct {
 	Step                      *Step
+	Bot                       string // the bot of a turn can differ from the bot of its steps
 	Name                      string // the model or the tool
 	InputTokens, OutputTokens uint64
 	Kind                      event.Kind
@@ -39,5 +40,8 @@ func (o *Outcome) Add(s *Step, e *event.Event, costAdded bool) {
 	if e.Kind == event.ToolCalled {
 		name = e.Tool
 	}
-	o.Events = append(o.Events, Emitted{s, name, e.Tokens.Input, e.Tokens.Output, e.Kind, e.Operation, e.HasCost || costAdded, e.Chat != ""})
+	o.Events = append(o.Events, Emitted{
+		Step: s, Bot: e.Bot, Name: name, InputTokens: e.Tokens.Input, OutputTokens: e.Tokens.Output,
+		Kind: e.Kind, Operation: e.Operation, Priced: e.HasCost || costAdded, HasChat: e.Chat != "",
+	})
 }

@@ -23,15 +23,11 @@ func assembledStep(s *turns.Step) *Step {
 // InChats reports whether the span's service has opted in to chat metrics.
 func (s *Step) InChats() bool { return s.assembled != nil }
 
+// Assembled returns the result of turn assembly, or nil unless InChats is true.
+func (s *Step) Assembled() *turns.Step { return s.assembled }
+
 // InTurn reports whether the step belongs to a conversation turn.
 func (s *Step) InTurn() bool { return s.turn != nil }
-
-// InLateTurn reports whether the step belongs to a turn that was counted only after it had given up waiting for a parent span.
-func (s *Step) InLateTurn() bool { return s.InTurn() && s.turn.IsLate() }
-
-// IsStrayHandover reports whether the step is a call to a handover tool that belongs to no turn, so
-// that no handover request is counted for it.
-func (s *Step) IsStrayHandover() bool { return s.InChats() && s.assembled.IsStrayHandover() }
 
 // IsCall reports whether the step is an LLM call or an agent run that may include LLM calls without
 // spans.

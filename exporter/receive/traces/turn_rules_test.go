@@ -1143,7 +1143,7 @@ func TestTurnSummaries(t *testing.T) {
 
 	require.Equal(t, []turns.Summary{{
 		Service: "shop", Conversation: "c", ConversationAttribute: "gen_ai.conversation.id", User: "u", UserAttribute: "enduser.id",
-		Asked: true, Answered: true, Calls: 3, Connection: true, SeveralMessages: true,
+		Asked: true, Answered: true, Trace: strings.Repeat("20", 16), Duration: 9 * time.Second, HasCalls: true, Connection: true, SeveralMessages: true,
 	}}, completed.Turns())
 	for _, s := range completed.Steps {
 		require.Equal(t, span.ToolOf(s) == "talk_to_human", s.IsStrayHandover())
@@ -1160,7 +1160,7 @@ func TestBackgroundReplyHasTheUserOfItsRequest(t *testing.T) {
 
 	require.Equal(t, []turns.Summary{{
 		Service: "shop", Conversation: "v", ConversationAttribute: "session.id", User: "ann", UserAttribute: "user.id",
-		Asked: true, Answered: true, Calls: 1,
+		Asked: true, Answered: true, Trace: strings.Repeat("20", 16), Duration: 6900 * time.Millisecond, HasCalls: true,
 	}}, c.Complete(int64(2*turns.GracePeriod), turns.HandoverToolMatcher(nil)).Turns())
 }
 

@@ -69,7 +69,7 @@ var messageAttributes = map[string]messagePart{
 
 	"gen_ai.response.finish_reasons": finishReason, "gen_ai.response.finish_reason": finishReason,
 	"gen_ai.response.stop_reason": finishReason, "llm.finish_reason": finishReason, "llm.stop_reason": finishReason,
-	"ai.response.finishReason": finishReason, "finish_reason": finishReason,
+	"ai.response.finishReason": finishReason, "finish_reason": finishReason, "anthropic.message.stop_reason": finishReason,
 }
 
 // flattenedAttributes lists the attributes that have the index of a message between a prefix and a

@@ -103,7 +103,7 @@ func (s *Span) usesAttribute(name string) bool {
 		return s.spanKind == trace.Span_SPAN_KIND_SERVER
 	case "duration":
 		return strings.HasPrefix(s.scope, logfireScopes)
-	case "event.name", exceptionType, "bot.chats":
+	case "event.name", exceptionType:
 		return false
 	}
 	return !slices.Contains(identityAttributes, name) && (!isEvaluationAttribute(name) || s.attrs.hasEvaluationOf(name))

@@ -29,6 +29,11 @@ func (s *Span) ResolveBot(path Path) string {
 // bot.chats.
 func (s *Span) OptedIn() bool { return s.resource.attrs.flag("bot.chats") }
 
+// IsBackground reports whether the sender has marked the span with bot.chats=false, as work that answers no user message.
+func (s *Span) IsBackground() bool {
+	return s.attrs.get("bot.chats") != nil && !s.attrs.flag("bot.chats")
+}
+
 // Step is a span that has been classified as an LLM call, a tool call, an agent run or none of
 // these.
 type Step struct {

@@ -134,7 +134,9 @@ func (c *Assembler) Complete(at int64, isHandoverTool func(tool string) bool) *C
 	c.releaseAnswers(w)
 	for _, e := range w.Exchanges {
 		c.finalize(e)
+		c.summarize(e)
 	}
+	findPurposes(done)
 	w.Votes = c.resolveVotes(w, roots)
 	c.decideLateScales(w.Votes)
 	for _, n := range done {

@@ -19,30 +19,6 @@ type Completed struct {
 	Votes     []Vote
 }
 
-// Summary summarizes a completed turn for diagnostics.
-type Summary struct {
-	Service                              string
-	Conversation, User                   string // User is empty if the spans do not identify the user
-	ConversationAttribute, UserAttribute string
-	Asked, Answered                      bool
-	Calls                                int  // number of LLM call spans in the turn
-	Connection                           bool // the turn's span is a WebSocket or another long-lived connection
-	SeveralMessages                      bool // the turn's LLM calls show that the user wrote more than once
-}
-
-// Turns returns a summary of each new turn.
-func (w *Completed) Turns() (turns []Summary) {
-	for _, e := range w.Exchanges {
-		if !e.lateAnswer {
-			t := e.summary
-			t.Service, t.Conversation, t.User = e.conversation.bot, e.conversation.id, e.user
-			t.Asked, t.Answered = e.Asked, e.Answered
-			turns = append(turns, t)
-		}
-	}
-	return turns
-}
-
 // Deduplicate finds the duplicates among the completed spans and the spans that d has seen, and gives the turns their segments.
 // Call it once, even if the events are already stored, because later spans depend on the result.
 func (w *Completed) Deduplicate(d *dedup.Deduplicator) {

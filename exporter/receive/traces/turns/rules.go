@@ -50,17 +50,22 @@ const maxRecentTurns = 8
 // count assigns the span n and its descendants to conversation turns, and adds them to the result
 // w. It returns the "done" slice with the visited spans appended.
 func (c *Assembler) count(n *node, w *Completed, done []*node) []*node {
-	n.counted, n.request = true, n.enclosingRequest()
-	if n.turn = c.turnOf(n, w); n.turn != nil {
+	n.counted = true
+	n.request = n.enclosingRequest()
+	n.turn = c.turnOf(n, w)
+	if n.turn != nil {
+		before := n.turn.progress
 		n.turn.observe(n)
+		n.turn.tally(n, &before)
 	}
-	if n.shared = n; n.parent != nil && n.parent.turn == n.turn && n.parent.request == n.request {
+	n.shared = n
+	if n.parent != nil && n.parent.turn == n.turn && n.parent.request == n.request {
 		n.shared = n.parent.shared
 	}
 	n.Step.turn = n.turn
 	n.firstTurn = n.turn
 	n.nearestChat = n.chat.id
-	if n.parent != nil && n.parent.Step != nil {
+	if n.hasWaitingParent() {
 		n.nearestChat = cmp.Or(n.chat.id, n.parent.nearestChat)
 	}
 	for _, child := range n.children {

@@ -14,11 +14,16 @@ type Step struct {
 	// chat and user start as the span's own IDs. A span without them can adopt the IDs of related spans.
 	chat, user identifier
 
-	nearestChat   string
-	turn          *Turn
-	ranTools      []string
+	nearestChat string
+	turn        *Turn
+	ranTools    []string
+	merged      *dedup.Step
+
+	// These fields serve only diagnostics.
+	purpose       Purpose
 	strayHandover bool
-	merged        *dedup.Step
+	lateCall      bool
+	lacksCalls    bool
 }
 
 // identifier is a conversation ID or user ID, and the attribute that provides it.
@@ -31,7 +36,7 @@ func newStep(classified *span.Step) *Step {
 	return s
 }
 
-// Deduplicated returns the step as [Completed.Remember] has related it to other spans. Scores and deferred answers have no relations.
+// Deduplicated returns the step with the relations that [Completed.Deduplicate] has found. Scores and deferred answers have none.
 func (s *Step) Deduplicated() *dedup.Step {
 	if s.merged == nil {
 		return dedup.Alone(s.classified)

@@ -105,6 +105,9 @@ func (m *missingParent) servesSeveralUsers(child *node) bool {
 
 func (n *node) isPlaceholder() bool { return n.Step == nil && !n.counted }
 
+// hasWaitingParent reports whether the span's parent has arrived, and has not been released after an earlier count.
+func (n *node) hasWaitingParent() bool { return n.parent != nil && n.parent.Step != nil }
+
 // insert adds a span to a trace and returns its node. It returns nil if the trace already has a
 // span with the same ID.
 func (c *Assembler) insert(t *traceTree, s *Step) *node {

@@ -32,6 +32,7 @@ type Turn struct {
 	rank      replyRank
 	bareCall  bool // the span is an LLM call
 	progress
+	totals totals
 
 	voice     bool
 	lastSplit *Turn // the latest turn that was split from this voice turn
@@ -147,7 +148,7 @@ func (t *Turn) resume(s *Step, w *Completed) {
 func (n *node) awaitsParent() bool { return n.turn != nil && n.turn.awaitsParent }
 
 func (e *Exchange) observeCall(n *node) {
-	if e.summary.Calls++; e.lastCall == nil || n.End() > e.lastCall.End() {
+	if e.lastCall == nil || n.End() > e.lastCall.End() {
 		e.firstCall, e.lastCall = cmp.Or(e.firstCall, n), n
 	}
 }

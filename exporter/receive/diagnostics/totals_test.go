@@ -1,0 +1,166 @@
+package diagnostics
+
+import (
+	"fmt"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+)
+
+var (
+	goodTurn    = turn("c", "u", call)
+	toolRequest = testSpan{attributes: call.attributes + " anthropic.message.stop_reason=tool_use"}
+	toolTurn    = turn("c", "u", toolRequest, tool("search"), call)
+	cannedTurn  = testSpan{attributes: goodTurn.attributes, quick: true}
+)
+
+func request(attributes string, children ...testSpan) testSpan {
+	return testSpan{attributes: "http.request.method=POST " + attributes, kind: serverKind, children: children}
+}
+
+// namedRequest returns an LLM call whose recorded response requests a tool.
+func namedRequest(tool string) testSpan {
+	return testSpan{attributes: call.attributes + " llm.output_messages.0.message.tool_calls.0.tool_call.function.name=" + tool}
+}
+
+func chatting(roots ...[]testSpan) trial { return sends(shopChats, slices.Concat(roots...)...) }
+
+// twoServices sends turns of the service "shop", whose work another service exports after the given delay.
+func twoServices(other string, delay time.Duration, work testSpan) trial {
+	return func(s *simulation) {
+		for range 4 {
+			trace, root := s.newID(16), s.newID(8)
+			s.sendInTrace(shopChats, trace, "", root, turn("c", "u"))
+			s.wait(delay)
+			s.sendInTrace(other, trace, root, s.newID(8), request("", work))
+			s.wait(3 * time.Second)
+		}
+	}
+}
+
+func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
+	const outside = `belong to no turn.*\(calls: %s\); create a span around each turn`
+	const tools = `request tools without a span.*\(requests: %s\); create a span around each tool`
+	noID := request("", call)
+	fixedChats := chatting(times(14, goodTurn))
+	fixedTools := chatting(times(2, toolTurn))
+	for name, c := range map[string]struct {
+		mistake trial
+		want    string
+		fix     trial
+	}{
+		"first messages without an ID": {chatting(times(3, noID, goodTurn, goodTurn)), fmt.Sprintf(outside, "3 of 9"), fixedChats},
+		"all first messages at once":   {chatting(times(5, noID), times(9, goodTurn)), fmt.Sprintf(outside, "5 of 14"), fixedChats},
+		"agent runs without an ID":     {chatting(times(2, goodTurn, agent(call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
+		"only a user ID":               {chatting(times(2, goodTurn, turn("", "u", call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
+		"requests for titles": {chatting(times(2, goodTurn, noID)), "set bot.chats=false on a span",
+			chatting(times(4, goodTurn, request("bot.chats=false", call)))},
+
+		"no tool spans": {chatting(times(2, turn("c", "u", toolRequest, call))), fmt.Sprintf(tools, "2 of 2"), fixedTools},
+		"only the result shows a tool": {sends(shopChats, turn("c", "u", call, parent(call.attributes+" gen_ai.prompt.2.role=tool"))),
+			fmt.Sprintf(tools, "1 of 1"), fixedTools},
+		"last tool has no span": {sends(shopChats, turn("c", "u", toolRequest, tool("search"), toolRequest)),
+			fmt.Sprintf(tools, "1 of 2"), fixedTools},
+		"named tool has no span": {sends(shopChats, toolTurn, turn("c", "u", namedRequest("refund"), call)),
+			fmt.Sprintf(tools, "1 of 2"), fixedTools},
+		"retrieval before the request": {sends(shopChats, turn("c", "u", parent("gen_ai.operation.name=retrieval"), toolRequest, call)),
+			fmt.Sprintf(tools, "1 of 1"), fixedTools},
+
+		"no instrumentation":        {chatting(times(3, turn("c", "u"))), "no spans for LLM calls.*supports its version", fixedChats},
+		"one of two clients":        {chatting(times(3, goodTurn, turn("c", "u"))), `turns without LLM calls \(turns: 3 of 6\)`, fixedChats},
+		"lost context":              {chatting(times(3, turn("c", "u"), agent(call))), "turns without LLM calls.*current span", fixedChats},
+		"turn ends before its call": {chatting(times(3, cannedTurn, call)), "turns without LLM calls.*current span", fixedChats},
+		"menu bot":                  {chatting(times(3, request("session.id=c"))), `session.id\).*set gen_ai.conversation.id`, fixedChats},
+		"two services": {twoServices("service.name=agent", 0, call), "another service.*same bot.id and bot.chats=true",
+			twoServices("service.name=agent bot.id=shop bot.chats=true", 0, call)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSimulation(t)
+			c.mistake(s)
+			s.wait(warningDeadline)
+			require.Len(t, s.warnings(), 1)
+			require.Regexp(t, c.want, s.warnings()[0])
+
+			c.fix(s)
+			s.wait(warningDeadline)
+			require.Empty(t, s.warnings())
+		})
+	}
+}
+
+func TestHarmlessGapsCauseNoWarning(t *testing.T) {
+	failedTurn := turn("c", "u", toolRequest)
+	failedTurn.failed = true
+	for name, run := range map[string]trial{
+		"a quarter outside":       chatting(times(4, goodTurn, goodTurn, goodTurn, request("", call))),
+		"title in the request":    chatting(times(4, request("", goodTurn, call))),
+		"marked background agent": chatting(times(4, parent("bot.chats=false", agent(call)), goodTurn)),
+		"jobs at startup":         sends(shopChats, parent("", call, call, call, goodTurn)),
+		"bot without an LLM":      chatting(times(4, cannedTurn)),
+		"canned replies":          chatting(times(4, goodTurn, cannedTurn, cannedTurn)),
+		"buttons that run tools":  chatting(times(4, goodTurn, turn("c", "u", tool("track")))),
+		"tool spans":              chatting(times(4, toolTurn)),
+		"two spans for a call":    sends(shopChats, turn("c", "u", parent(toolRequest.attributes, toolRequest), tool("search"), call)),
+		"tools in the messages":   sends(shopChats, turn("c", "u", namedRequest("search"), call)),
+		"structured answer":       sends(shopChats, toolTurn, turn("c", "u", namedRequest("final_result"))),
+		"final answer as a tool":  sends(shopChats, turn("c", "u", toolRequest, tool("final_answer"))),
+		"handoff to an AI agent":  sends(shopChats, turn("c", "u", toolRequest, agent(call))),
+		"failure before the tool": sends(shopChats, failedTurn),
+		"tools without chats":     sends(shop, toolRequest, call),
+		"calls after their turn": func(s *simulation) {
+			s.send(shopChats, goodTurn)
+			twoServices(shopChats, 10*time.Second, call)(s)
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newSimulation(t)
+			run(s)
+			s.wait(2 * time.Minute)
+			require.Empty(t, s.log.String())
+			require.NotEmpty(t, s.published)
+		})
+	}
+}
+
+func TestBackgroundJobsAfterARestartCauseNoWarning(t *testing.T) {
+	before, after := newSimulation(t), newSimulation(t)
+	before.send(shopChats, goodTurn)
+	before.wait(warningDeadline)
+	after.board = before.board
+	after.now = before.now
+	after.send(shopChats, times(70, call)...)
+	require.Empty(t, after.warnings())
+}
+
+func TestReportExplainsWhatIsNotCounted(t *testing.T) {
+	for want, root := range map[string]testSpan{
+		"; 1 LLM call outside any turn.":                                        call,
+		"; 1 tool request without a tool call.":                                 turn("c", "u", toolRequest),
+		"containment, because no span names a tool":                             goodTurn,
+		"containment, because the model has requested tools that no span names": turn("c", "u", toolRequest),
+		"containment, because none of the tools in the turns is known":          toolTurn,
+		"messages in requests that have session.id but no LLM call":             request("session.id=c"),
+	} {
+		t.Run(want, func(t *testing.T) {
+			s := newSimulation(t)
+			s.send(shopChats, goodTurn, root)
+			s.wait(warningDeadline)
+			require.Contains(t, s.report(), want)
+			require.NotContains(t, s.report(), "0 handovers")
+		})
+	}
+}
+
+func TestHandoverInAnotherServiceCountsForTheBotOfItsTurn(t *testing.T) {
+	s := newSimulation(t)
+	twoServices("service.name=agent bot.chats=true", 0, parent("", call, tool("transfer_to_human")))(s)
+	s.wait(warningDeadline)
+	handovers := map[string]uint64{}
+	for _, r := range s.Reports() {
+		handovers[r.Service] = r.Counts.Handovers
+	}
+	require.Equal(t, map[string]uint64{"shop": 4, "agent": 0}, handovers)
+	require.Empty(t, s.warnings())
+}

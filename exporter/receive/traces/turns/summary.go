@@ -1,0 +1,168 @@
+package turns
+
+import (
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
+
+// This file describes turns and spans for diagnostics. Nothing in it affects an event.
+
+// Summary describes a completed turn.
+type Summary struct {
+	Service, Trace                       string
+	Conversation, User                   string // User is empty if the spans do not identify the user
+	ConversationAttribute, UserAttribute string
+	Asked, Answered                      bool
+	Resumed                              bool // an earlier Summary has described the turn while it was still running
+	Duration                             time.Duration
+	HasCalls, HasTools                   bool // the turn has spans for LLM calls or tool calls
+	// ToolRequests is the number of LLM calls that requested tools, and UncountedRequests is how many of them have no tool call.
+	ToolRequests, UncountedRequests int
+	Connection                      bool // the turn's span is a WebSocket or another long-lived connection
+	SeveralMessages                 bool // the turn's LLM calls show that the user wrote more than once
+}
+
+// Turns returns a summary of each turn that has started or resumed.
+func (w *Completed) Turns() []Summary {
+	summaries := make([]Summary, len(w.Exchanges))
+	for i, e := range w.Exchanges {
+		summaries[i] = e.summary
+	}
+	return summaries
+}
+
+// summarize completes the summary of a finalized turn.
+func (c *Assembler) summarize(e *Exchange) {
+	s := &e.summary
+	s.Service = e.conversation.bot
+	s.Trace, _, _ = strings.Cut(e.id, "/")
+	s.Conversation = e.conversation.id
+	s.User = e.user
+	s.Asked = e.Asked
+	s.Answered = e.Answered
+	s.Resumed = e.lateAnswer
+	s.Duration = time.Duration(span.Interval{Start: e.start, End: e.end}.Length())
+	s.HasCalls = e.totals.hasCalls
+	s.HasTools = e.totals.tools > 0
+	s.ToolRequests = int(e.totals.requests)
+	s.UncountedRequests = e.totals.uncountedRequests(c.stateOf(s.Service).hasToolSpans)
+}
+
+// totals counts the work in a turn.
+type totals struct {
+	requests   int32 // LLM calls that requested tools
+	results    int32 // LLM calls whose messages show that tools ran before them
+	tools      int32 // spans that can have served a request
+	namesTools bool  // the messages name the tools
+	hasCalls   bool
+}
+
+// tally adds a span to the turn's totals. The argument "before" is the turn's progress without that span.
+func (t *Turn) tally(n *node, before *progress) {
+	if !t.totals.hasCalls && (n.IsChatCall() || span.MayHaveOwnCalls(n)) {
+		t.totals.hasCalls = true
+		n.lateCall = t.exchange == nil
+	}
+	if !n.IsChatCall() {
+		if t.servesToolRequest(n) {
+			t.totals.tools++
+		}
+		return
+	}
+	isNextCall := t.lastCallEnd != before.lastCallEnd
+	if t.wantsTool && (isNextCall || !before.wantsTool) {
+		t.totals.requests++
+	}
+	// If a response does not show its request, the tool's result in the next input does.
+	followsAnswer := isNextCall && before.lastCallEnd != 0 && !before.wantsTool && !before.lastCallFailed
+	if followsAnswer && n.LastRole() == span.RoleTool && t.totals.requests == 0 {
+		t.totals.requests++
+	}
+	if len(n.ranTools) > 0 {
+		t.totals.results++
+	}
+	if len(n.ranTools) > 0 || len(t.requestedTools) > 0 {
+		t.totals.namesTools = true
+	}
+}
+
+// servesToolRequest reports whether a span can be the work that a model has requested. Frameworks also offer retrievers, other
+// agents and their final answer as tools.
+func (t *Turn) servesToolRequest(n *node) bool {
+	switch {
+	case n.hasWaitingParent() && n.parent.Kind() == event.ToolCalled: // a part of the same tool call
+		return false
+	case n.IsToolExecution():
+		return true
+	case !t.wantsTool:
+		return false
+	}
+	return n.Kind() == event.ToolCalled || n.IsAgent() || span.IsPseudoTool(span.ToolOf(n))
+}
+
+// uncountedRequests returns the number of tool requests for which no tool call is counted.
+func (t totals) uncountedRequests(botHasToolSpans bool) int {
+	switch {
+	case !t.namesTools:
+		return int(max(0, t.requests-t.tools))
+	case botHasToolSpans: // a request without a result may only ask for structured output
+		return int(max(0, t.results-t.tools))
+	}
+	return 0 // the tool calls are counted from the messages
+}
+
+// Purpose says what a span outside any turn seems to be for.
+type Purpose uint8
+
+// These are the values of Purpose. A span inherits the purpose of its parent, unless its own purpose is further down this list.
+const (
+	UnknownPurpose Purpose = iota
+	// ServesUser means that the span looks like the work on a message, so a turn is probably missing.
+	ServesUser
+	// SideWork means that the sender has marked the span as background work, or that its HTTP request has a turn.
+	SideWork
+)
+
+// findPurposes sets the purposes of the counted spans, among which each span follows its descendants.
+func findPurposes(done []*node) {
+	for _, n := range slices.Backward(done) {
+		if n.turn != nil {
+			continue
+		}
+		n.purpose = n.ownPurpose()
+		if n.hasWaitingParent() {
+			n.purpose = max(n.purpose, n.parent.purpose)
+		}
+		n.lacksCalls = n.purpose != SideWork && n.chat.id != "" && !n.contents.hasLLMWork && n.hasIncidentalID()
+	}
+}
+
+func (n *node) ownPurpose() Purpose {
+	inRequest := n.request != nil
+	switch {
+	case n.IsBackground(), inRequest && len(n.request.turns.entries) > 0:
+		return SideWork
+	case inRequest, n.IsServer(), n.IsAgent(), n.user.id != "", n.UserMessages() > 1, n.WantsTool():
+		return ServesUser
+	}
+	return UnknownPurpose
+}
+
+// Purpose returns the purpose of a span outside any turn.
+func (s *Step) Purpose() Purpose { return s.purpose }
+
+// IsLateCall reports whether the span is the first LLM call of a turn that was already counted without calls.
+func (s *Step) IsLateCall() bool { return s.lateCall }
+
+// IgnoredID returns the attribute with the span's conversation ID, if the span is no turn only because it has no LLM call.
+// Otherwise, it returns "".
+func (s *Step) IgnoredID() string {
+	if !s.lacksCalls {
+		return ""
+	}
+	return s.chat.attribute
+}

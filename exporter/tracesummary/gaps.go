@@ -1,0 +1,98 @@
+package tracesummary
+
+// These are the numbers of failures from which a gap between two totals can cause a warning.
+const (
+	minUncountedTools    = 1 // it may be the only handover
+	minCallsOutsideTurns = 2
+	minTurnsWithoutCalls = 3 // the first turns of a correct bot may be a greeting and a canned reply
+)
+
+const (
+	turnSpanRemedy  = "create a span around each turn, including the first of a chat, and set gen_ai.conversation.id on it"
+	toolSpanRemedy  = "create a span around each tool call, and set gen_ai.operation.name=execute_tool and gen_ai.tool.name on it"
+	callSpanRemedy  = "instrument the LLM client library, and check that the instrumentation supports its version"
+	ignoredIDRemedy = "if such a request handles a user message, set gen_ai.conversation.id on it"
+)
+
+var (
+	noCalls = Warning{
+		Problem: "service has sent no spans for LLM calls",
+		Remedy: callSpanRemedy + ". If there is no such instrumentation, create a span around each call, and set " +
+			"gen_ai.operation.name=chat and gen_ai.request.model on it",
+	}
+	requestsWithoutCalls = Warning{
+		Problem: "service has requests with a session ID but no LLM calls, so they are not counted as turns",
+		Remedy:  ignoredIDRemedy + ". If the bot uses an LLM, " + callSpanRemedy,
+	}
+	turnsWithoutCalls = Warning{
+		Problem: "service has turns without LLM calls",
+		Remedy:  "make the calls while the span of the turn is the current span. If the calls are missing from the totals, " + callSpanRemedy,
+	}
+	callsInOtherService = Warning{
+		Problem: "service passes its turns to another service, whose calls, tools and handovers are not counted for its chats",
+		Remedy:  "add the same bot.id and bot.chats=true to OTEL_RESOURCE_ATTRIBUTES in both services",
+	}
+	callsOutsideTurns = Warning{
+		Problem: "service has LLM calls that belong to no turn, so their chats and messages are not counted",
+		Remedy:  turnSpanRemedy + ". If the calls answer no user message, set bot.chats=false on a span around them",
+	}
+	uncountedTools = Warning{
+		Problem: "service has LLM calls that request tools without a span, so those tool calls and any handovers among them are not counted",
+		Remedy: toolSpanRemedy + ". If you cannot, or the requests only produce structured output, let the instrumentation record " +
+			"messages, for example with OTEL_INSTRUMENTATION_GENAI_CAPTURE_MESSAGE_CONTENT=SPAN_ONLY",
+	}
+)
+
+// gapBetweenCallsAndTurns returns one warning if the LLM calls and the turns of the service do not match.
+func (r *Report) gapBetweenCallsAndTurns() (w Warning, ok bool) {
+	inChats := r.ChatMode == ChatsEnabled
+	outside := r.evidence(CallOutsideTurn)
+	empty := r.evidence(TurnWithoutCalls)
+
+	switch {
+	case r.needsNoLLM():
+		return Warning{}, false
+	case inChats && empty.hasLargeGap(minTurnsWithoutCalls):
+		return r.explainTurnsWithoutCalls(), true
+	case r.evidence(NoCalls).alwaysFails(1):
+		return r.explainNoCalls(), true
+	case !inChats || !outside.hasLargeGap(minCallsOutsideTurns):
+		return Warning{}, false
+	case r.hasOnlyUnreadIDs():
+		return unreadConversation.with("attributes", r.Names.UnreadConversation...), true
+	}
+	return callsOutsideTurns.with("calls", outside.share()), true
+}
+
+// needsNoLLM reports whether the service seems to be a menu bot, because it has no LLM calls and almost always replies at once.
+func (r *Report) needsNoLLM() bool {
+	return !r.tracesHaveCalls() && 4*r.Counts.InstantReplies > 3*r.Counts.BotMessages
+}
+
+// tracesHaveCalls reports whether this service or another has sent LLM calls in the service's traces.
+func (r *Report) tracesHaveCalls() bool { return r.Evidence[NoCalls].LastPass != 0 }
+
+func (r *Report) explainTurnsWithoutCalls() Warning {
+	switch {
+	case r.Counts.Calls > 0:
+		return turnsWithoutCalls.with("turns", r.Evidence[TurnWithoutCalls].share())
+	case r.tracesHaveCalls():
+		return callsInOtherService
+	}
+	return r.explainNoCalls()
+}
+
+func (r *Report) explainNoCalls() Warning {
+	switch {
+	case r.Counts.Chats == 0 && len(r.Names.IgnoredID) > 0:
+		return requestsWithoutCalls.with("attributes", r.Names.IgnoredID...)
+	case r.hasOnlyUnreadIDs():
+		return unreadConversation.with("attributes", r.Names.UnreadConversation...)
+	}
+	return noCalls.with("instrumentations", r.Names.Instrumentations...)
+}
+
+// hasOnlyUnreadIDs reports whether the service has no chats, although an attribute looks like a conversation ID.
+func (r *Report) hasOnlyUnreadIDs() bool {
+	return r.ChatMode == ChatsEnabled && r.Counts.Chats == 0 && len(r.Names.UnreadConversation) > 0
+}
