@@ -104,9 +104,9 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		if o.SpanSummary != nil {
 			data.SpanSummary = o.SpanSummary()
 		}
-		if data.Services = g.engine.TraceReports(); len(data.Services) > maxListedServices {
-			data.Services, data.MoreServices = data.Services[:maxListedServices], len(data.Services)-maxListedServices
-		}
+		services := g.engine.TraceReports()
+		data.Services = services[:min(len(services), maxListedServices)]
+		data.MoreServices = len(services) - len(data.Services)
 		data.Ready, data.Reason = data.Status.Ready()
 		if until, ok := data.Status.StalledUntil(data.Now); ok {
 			data.StalledUntil = until.UTC().Format(time.DateTime)
@@ -115,7 +115,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		if data.Status.ServesKPIs() {
 			data.Rejects = g.engine.Rejects()
 			var err error
-			if data.Bots, err = newBotTable(kpis.Families(), g.engine.BotProblems(), data.Now, o.Windows); err != nil {
+			if data.Bots, err = newBotTable(kpis.Families(), g.engine.BotProblems(), services, data.Now, o.Windows); err != nil {
 				return err
 			}
 			if err := data.summarizeModules(modules, kpis.Families(), o.Windows); err != nil {

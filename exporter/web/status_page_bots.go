@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // maxListedBots limits the number of rows in the status page's table of bots.
@@ -37,7 +38,8 @@ type botRow struct {
 const handoverRate = "Chat handover rate"
 
 // newBotTable lists the bots that have problems first, and then the bots with the most chats.
-func newBotTable(families []metric.Family, problems map[string][]string, now time.Time, windows []time.Duration) (botTable, error) {
+func newBotTable(families []metric.Family, problems map[string][]string, services []tracesummary.Report, now time.Time,
+	windows []time.Duration) (botTable, error) {
 	kpis := []collectors.KPI{collectors.Chats, collectors.UniqueUsers, collectors.Containment, collectors.AverageScore}
 	for _, m := range collectors.Catalog() {
 		if i := slices.IndexFunc(m.KPIs, func(k collectors.KPI) bool { return k.Name == handoverRate }); i >= 0 {
@@ -81,11 +83,46 @@ func newBotTable(families []metric.Family, problems map[string][]string, now tim
 			b.Chats, b.Users = nan, nan
 		}
 	}
+	for i := range services {
+		if b := bots[services[i].Service]; b != nil {
+			b.applyTraces(&services[i])
+		}
+	}
 	rows := slices.SortedFunc(maps.Values(bots), func(a, b *botRow) int {
 		return cmp.Or(cmp.Compare(len(b.Problems), len(a.Problems)), cmp.Compare(b.Chats, a.Chats), cmp.Compare(a.Name, b.Name))
 	})
 	table.Rows, table.More = rows[:min(len(rows), maxListedBots)], max(0, len(rows)-maxListedBots)
 	return table, nil
+}
+
+// traceProblem is the problem of a bot whose traces have a warning.
+const traceProblem = "Traces"
+
+// ProblemsAnchor returns the ID of the page's section that describes the bot's first problem.
+func (b *botRow) ProblemsAnchor() string {
+	if b.Problems[0] == traceProblem {
+		return "traces-" + b.Name
+	}
+	return "problems"
+}
+
+// applyTraces adds the problems in the bot's traces, and makes the KPIs unknown that these traces cannot support.
+func (b *botRow) applyTraces(r *tracesummary.Report) {
+	if len(r.Warnings) > 0 {
+		b.Problems = append(b.Problems, traceProblem)
+	}
+	if !r.CountsChats() {
+		return
+	}
+	// Until a handover is counted, nothing shows that the traces would reveal one.
+	hasHandovers := b.HandoverRate > 0 || r.Counts.Handovers > 0
+	if !hasHandovers {
+		b.HandoverRate = math.NaN()
+		b.Containment = math.NaN()
+	}
+	if r.Counts.Chats > 0 && r.Counts.Users == 0 {
+		b.Users = math.NaN()
+	}
 }
 
 // lastEvents returns, by bot name, when the bot's latest event was stored.

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"net/http"
 	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 	"time"
@@ -70,4 +71,41 @@ func TestStatusPageListsALimitedNumberOfServices(t *testing.T) {
 	page := statusPageAfter(t, messages...)
 	require.Equal(t, maxListedServices, strings.Count(page, "Traces of service"))
 	require.Contains(t, page, "Services that are not listed: 2.")
+}
+
+func TestKPIsThatTracesCannotSupportAreUnknown(t *testing.T) {
+	const traced = exporter.TraceSourcePrefix + "shop"
+	uncountedTool := map[tracesummary.Check]tracesummary.Evidence{tracesummary.UncountedTool: {Failures: 1, Results: 1, Settled: true}}
+	for name, c := range map[string]struct {
+		source   string
+		users    uint64
+		handover bool
+		evidence map[tracesummary.Check]tracesummary.Evidence
+		want     string // chats, users, containment, handover rate, CSAT and problems
+	}{
+		"no handover":          {source: traced, users: 1, want: "1 1 – – – None"},
+		"tools without spans":  {source: traced, users: 1, evidence: uncountedTool, want: "1 1 – – – Traces"},
+		"no user IDs":          {source: traced, want: "1 – – – – None"},
+		"handover as an event": {source: traced, users: 1, handover: true, want: "1 1 0.0% 100.0% – None"},
+		"chats as events":      {source: "/shop", want: "1 1 100.0% 0.0% – None"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			summary := tracesummary.Summary{
+				Receiver: "r", Service: "shop", ChatMode: tracesummary.ChatsEnabled,
+				Counts: tracesummary.Counts{Chats: 1, Users: c.users}, Evidence: c.evidence,
+			}
+			header, err := summary.Encode()
+			require.NoError(t, err)
+			messages := []stream.Message{{Header: header}}
+			for _, kind := range []event.Kind{event.MessageUser, event.MessageBot, event.HandoverRequested, event.ChatEnded} {
+				e := event.Event{Kind: kind, ID: kind.String(), Source: c.source, Bot: "shop", Channel: "web", Chat: "c-1", User: "u-1", Via: event.ViaTicket}
+				if kind != event.HandoverRequested || c.handover {
+					messages = append(messages, stream.Message{Data: e.AppendJSON(nil, "")})
+				}
+			}
+			row := regexp.MustCompile(`<td data-label="Chats">.*`).FindString(statusPageAfter(t, messages...))
+			cells := strings.Fields(regexp.MustCompile(`<[^>]*>`).ReplaceAllString(row, " "))
+			require.Equal(t, c.want, strings.Join(cells, " "))
+		})
+	}
 }
