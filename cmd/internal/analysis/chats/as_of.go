@@ -49,31 +49,38 @@ func (r *Reader) isUndecided(c *Record, now int64) bool {
 	if c.Ended && c.endedAt <= now {
 		return false
 	}
-	patience := max(r.Patience(), r.waitsByHour[hourOf(c.Last)].limit())
+	patience := max(r.Patience(), r.waitsByHour[r.hourOf(c.Last)].limit())
 	return now-c.Last < int64(patience)
 }
 
 // Patience returns how long a chat that is still open must at least have been quiet before its handover request counts as missed.
 func (r *Reader) Patience() time.Duration { return max(r.Quiet, r.waits.limit()) }
 
-// waits holds how long accepted handover requests have waited, oldest first.
+// waits holds how long the latest accepted handover requests have waited, oldest first.
 type waits []int64
 
-// limit returns twice the time that nearly all of the latest requests have waited.
-func (w waits) limit() time.Duration {
-	const latest, quantile = 100, 0.95
-	if len(w) == 0 {
+func (w *waits) add(wait int64) {
+	const maxWaits = 100
+	if len(*w) == maxWaits {
+		*w = (*w)[1:]
+	}
+	*w = append(*w, wait)
+}
+
+// limit returns twice the time within which nearly all of the requests were accepted.
+func (w *waits) limit() time.Duration {
+	const quantile = 0.95
+	if len(*w) == 0 {
 		return 0
 	}
-	sorted := slices.Sorted(slices.Values(w[max(0, len(w)-latest):]))
+	sorted := slices.Sorted(slices.Values(*w))
 	return 2 * time.Duration(sorted[int(quantile*float64(len(sorted)))])
 }
 
 // addWait records the wait of a request that was accepted at the given time.
 func (r *Reader) addWait(accepted, wait int64) {
-	hour := hourOf(accepted - wait)
-	r.waits = append(r.waits, wait)
-	r.waitsByHour[hour] = append(r.waitsByHour[hour], wait)
+	r.waits.add(wait)
+	r.waitsByHour[r.hourOf(accepted-wait)].add(wait)
 }
 
-func hourOf(at int64) int { return time.Unix(0, at).UTC().Hour() }
+func (r *Reader) hourOf(at int64) int { return time.Unix(0, at).In(r.zone).Hour() }

@@ -57,8 +57,9 @@ type Reader struct {
 	names  map[string]string
 
 	waits waits
-	// waitsByHour is indexed by the hour of the request, because a service desk may be closed or busy at the same time every day.
+	// waitsByHour is indexed by the local hour of the request, because a service desk may be closed or busy at the same time every day.
 	waitsByHour [24]waits
+	zone        *time.Location
 }
 
 // closedRecord is a record whose chat has not been open since the given stream time.
@@ -72,6 +73,7 @@ func New(cfg collectors.Config, o Options) (*Reader, *collectors.Set) {
 	r := &Reader{
 		Options: o, Values: make([]DimensionValue, 1), set: collectors.New(cfg), seed: maphash.MakeSeed(),
 		open: map[uint32]*Record{}, latest: map[uint64]*Record{}, ids: map[DimensionValue]uint32{}, names: map[string]string{},
+		zone: cmp.Or(cfg.Session.Location, time.UTC),
 	}
 	r.set.OnFact(r.observe)
 	return r, r.set
