@@ -216,6 +216,12 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 		"an evaluator has a new label": {func(c *scriptedChat) {
 			c.more = [][2]string{{"evaluation.given", `,"evaluator":"judge","score":0.5,"label":` + choose(billing(c), `"made up"`, `"ok"`)}}
 		}, exitUndecided, "judge, made up changed greatly", topic},
+		"the name of an evaluator has a comma": {func(c *scriptedChat) {
+			c.more = [][2]string{
+				{"evaluation.given", `,"evaluator":"tone","label":"ok"`},
+				{"evaluation.given", `,"evaluator":"facts, strict","label":` + choose(billing(c), `"bad, made up"`, `"ok"`)},
+			}
+		}, exitUndecided, "facts, strict, bad, made up changed greatly", topic},
 		"a new evaluator is added": {func(c *scriptedChat) {
 			c.more = [][2]string{{"evaluation.given", `,"evaluator":"judge","label":"ok"`}}
 			if c.released {

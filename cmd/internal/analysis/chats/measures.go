@@ -33,7 +33,7 @@ type Measure struct {
 	Once bool
 	// prefix and suffix surround the item in the name. They are empty if the tallies have no items.
 	prefix, suffix string
-	// separator is set if only the part of the item before it applies to the denominator.
+	// separator is set if an item consists of the denominator's item, this separator and a further name.
 	separator string
 }
 
@@ -57,11 +57,20 @@ func (r *Reader) ItemsOf(m Measure) []string {
 
 // Counters returns the counters of a measure's numerator and denominator.
 func (r *Reader) Counters(m Measure) (numerator, denominator Counter) {
-	whole := m.Item
-	if m.separator != "" {
-		whole, _, _ = strings.Cut(m.Item, m.separator)
+	return r.Counter(m.PerChat.Numerator, m.Item), r.Counter(m.PerChat.Denominator, r.denominatorItem(m))
+}
+
+// denominatorItem returns the item of a measure's denominator. The names in an item may contain the separator themselves, so it
+// looks for the longest prefix that has been counted.
+func (r *Reader) denominatorItem(m Measure) string {
+	item := m.Item
+	for m.separator != "" && strings.Contains(item, m.separator) {
+		item = item[:strings.LastIndex(item, m.separator)]
+		if _, known := r.byKey[counterKey{m.PerChat.Denominator, item}]; known {
+			break
+		}
 	}
-	return r.Counter(m.PerChat.Numerator, m.Item), r.Counter(m.PerChat.Denominator, whole)
+	return item
 }
 
 // ItemIn returns the item for which m has the given name, ignoring the case of the other words.
