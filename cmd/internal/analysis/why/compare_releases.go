@@ -11,7 +11,7 @@ func isRelease(v chats.DimensionValue) bool {
 }
 
 // compareReleases looks for a cause in a version or source that is new since the given index. Such a release has no past, and the
-// events of a canary may have none at all, so its baseline is the other releases that served the same bots and channels.
+// events of a canary may have none at all, so its baseline is the other releases that served the same bots and channels at the same time.
 func (s *sample) compareReleases(a *Answer, from int) {
 	id := s.worstNewRelease(from)
 	if id == 0 {
@@ -19,7 +19,7 @@ func (s *sample) compareReleases(a *Answer, from int) {
 	}
 	release := candidate{factors: []uint32{id}}
 	own, others := s.splitByRelease(release, from)
-	if len(others) == 0 {
+	if len(own) == 0 || len(others) == 0 {
 		return
 	}
 	a.SideBySide = true
@@ -55,7 +55,8 @@ func (s *sample) worstNewRelease(from int) (worst uint32) {
 	return worst
 }
 
-// splitByRelease returns the cases of a release since the given index, and the other cases of its bots and channels.
+// splitByRelease returns the cases of a release since the given index, and the other cases of its bots and channels. It keeps
+// only the time in which both had cases, because failure rates also depend on the hour.
 func (s *sample) splitByRelease(release candidate, from int) (own, others []judgedCase) {
 	served := map[uint32]bool{}
 	for _, in := range s.cases[from:] {
@@ -70,5 +71,16 @@ func (s *sample) splitByRelease(release candidate, from int) (own, others []judg
 	}
 	isElsewhere := func(id uint32) bool { return s.values[id].Dimension <= chats.Channel && !served[id] }
 	others = slices.DeleteFunc(others, func(in judgedCase) bool { return slices.ContainsFunc(in.factors, isElsewhere) })
-	return own, others
+	return during(own, others), during(others, own)
+}
+
+// during returns the cases that lie between the first and the last case of span. Both lists must be sorted by time.
+func during(cases, span []judgedCase) []judgedCase {
+	if len(span) == 0 {
+		return nil
+	}
+	s := sample{cases: cases}
+	first := s.index(span[0].at)
+	end := s.index(span[len(span)-1].at + 1)
+	return cases[first:end]
 }
