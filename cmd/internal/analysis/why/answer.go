@@ -124,8 +124,9 @@ func (s *sample) compare(from, until time.Time) Answer {
 	now, before := s.cases[at:], s.cases[:at]
 	all := candidate{}
 	a := Answer{Since: from, Until: until, Now: share(now, all), Before: share(before, all), Chats: exampleChats(s.cases, all)}
-	for _, p := range f.patterns {
-		a.Patterns = append(a.Patterns, Pattern{s.attributes(p.candidate), time.Unix(0, p.since), p.cycle == week, p.now, p.usual})
+	for i := range f.patterns {
+		p := &f.patterns[i]
+		a.Patterns = append(a.Patterns, Pattern{s.attributes(p.candidate), p.period.From, p.cycle == week, p.now, p.usual})
 	}
 	if f.causes == nil {
 		return a

@@ -2,13 +2,17 @@ package why
 
 import (
 	"math"
+	"slices"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-// The cycles with which a pattern can recur, in seconds.
+// The cycles with which a pattern can recur, in days.
 const (
-	day  = 24 * 60 * 60
-	week = 7 * day
+	day  = 1
+	week = 7
 )
 
 const (
@@ -36,24 +40,12 @@ type Pattern struct {
 type pattern struct {
 	candidate
 	hourComparison
-	since int64 // Unix nanoseconds
-}
-
-// clockHours is a period of local time that repeats with a cycle. All fields are in seconds.
-type clockHours struct{ start, length, cycle int64 }
-
-// occurrences returns how often the period contains the same time of the day or the week as the given local time.
-func (h clockHours) occurrences(local uint32) int64 {
-	n := h.length / h.cycle
-	if offset := (int64(local) - h.start%h.cycle + h.cycle) % h.cycle; offset < h.length%h.cycle {
-		n++
-	}
-	return n
 }
 
 // hourComparison compares the failures of a candidate in one period with its failures in the same hours of other days or weeks.
 type hourComparison struct {
-	clockHours
+	period     report.TimeRange // from the first case to the last case
+	cycle      int
 	now, usual Share
 	excess     float64 // evidence that the period is worse than the same hours
 	explained  float64 // how much of the rise above the other hours also occurs in the same hours; 0 if they are not clearly worse
@@ -63,53 +55,62 @@ func (h hourComparison) isUsual() bool {
 	return h.explained >= mostlyUsual || h.cycle == day && h.explained >= partlyUsual && h.excess < minUnusualScore
 }
 
-// localTimes returns the local time of each case in seconds since 1970. Daily patterns follow the local clock across a change to or from
-// daylight saving time.
-func (s *sample) localTimes() []uint32 {
-	if s.local == nil {
-		s.local = make([]uint32, len(s.cases))
-		for i := range s.cases {
-			t := time.Unix(0, s.cases[i].at).In(s.zone)
-			_, offset := t.Zone()
-			s.local[i] = uint32(t.Unix() + int64(offset))
+func (s *sample) timeOf(i int) time.Time { return time.Unix(0, s.cases[i].at).In(s.zone) }
+
+// occurrences returns, for each case, how often the period contains the same time of the day or the week.
+func (s *sample) occurrences(period report.TimeRange, cycle int) []int16 {
+	// The repetitions of a long period overlap, so mark only where each starts and ends, and then take the running sum.
+	counts := make([]int16, len(s.cases)+1)
+	laterDays := int(s.timeOf(len(s.cases)-1).Sub(period.From).Hours()/24) + 1
+	for n := -laterDays / cycle; ; n++ {
+		same := lookback.DaysEarlier(period, n*cycle)
+		if same.To.Before(s.timeOf(0)) {
+			break
 		}
+		counts[s.index(same.From.UnixNano())]++
+		counts[s.index(same.To.UnixNano()+1)]--
 	}
-	return s.local
+	for i := range s.cases {
+		counts[i+1] += counts[i]
+	}
+	return counts[:len(s.cases)]
 }
 
 // compareHours compares s.cases[from:to] with the cases at the same local times in the rest of s.cases[:history].
-func (s *sample) compareHours(c candidate, from, to, history int, cycle int64, keep func(*judgedCase) bool) (h hourComparison) {
+func (s *sample) compareHours(c candidate, from, to, history, cycle int, keep func(*judgedCase) bool) (h hourComparison) {
 	if from >= to {
 		return h
 	}
-	local := s.localTimes()
-	start := int64(local[from])
-	h.clockHours = clockHours{start, max(0, int64(local[to-1])-start) + 1, cycle}
+	h.period = report.TimeRange{From: s.timeOf(from), To: s.timeOf(to - 1)}
+	h.cycle = cycle
+	occurrences := s.occurrences(h.period, cycle)
 	type counts struct{ matching, all tally }
 	var now, same, other counts
-	add := func(sum *counts, i int, weight float64) {
-		one := s.tallyOf(i)
+	add := func(sum *counts, one tally, weight float64, matches bool) {
 		one = tally{one.all * weight, one.bad * weight}
-		if sum.all = sum.all.plus(one); c.matches(&s.cases[i]) {
+		sum.all = sum.all.plus(one)
+		if matches {
 			sum.matching = sum.matching.plus(one)
 		}
 	}
 	// A period that is longer than the cycle contains some hours more often than others, so the hours are weighted accordingly.
-	most := float64((h.length + cycle - 1) / cycle)
+	most := float64(slices.Max(occurrences))
 	for i := range max(to, history) {
 		in := &s.cases[i]
 		if i >= history && i < from || !keep(in) {
 			continue
 		}
+		one := s.tallyOf(i)
+		matches := c.matches(in)
 		shown, weight := &h.now, 1.0
 		if from <= i && i < to {
-			add(&now, i, 1)
+			add(&now, one, 1, matches)
 		} else {
-			shown, weight = &h.usual, float64(h.occurrences(local[i]))/most
-			add(&same, i, weight)
-			add(&other, i, 1-weight)
+			shown, weight = &h.usual, float64(occurrences[i])/most
+			add(&same, one, weight, matches)
+			add(&other, one, 1-weight, matches)
 		}
-		if weight > 0 && c.matches(in) {
+		if weight > 0 && matches {
 			shown.add(in.bad)
 		}
 	}
@@ -140,9 +141,9 @@ func explainedPart(now, same, other tally) float64 {
 
 // findPattern reports whether the suspected cause c fails in s.cases[from:] about as it did in the same hours of earlier days or weeks.
 func (s *sample) findPattern(c candidate, from int, keep func(*judgedCase) bool) (pattern, bool) {
-	for _, cycle := range []int64{day, week} {
+	for _, cycle := range []int{day, week} {
 		if h := s.compareHours(c, from, len(s.cases), from, cycle, keep); h.isUsual() {
-			return pattern{c, h, s.cases[from].at}, true
+			return pattern{c, h}, true
 		}
 	}
 	return pattern{}, false
@@ -171,10 +172,12 @@ func (s *sample) skipUsualHours(c candidate, from int) int {
 // without returns a copy of the sample without the cases that belong to the pattern, on any day.
 func (s *sample) without(p pattern) *sample {
 	rest := *s
-	rest.cases, rest.weight, rest.local = make([]judgedCase, 0, len(s.cases)), make([]float64, 0, len(s.cases)), nil
-	for i, local := range s.localTimes() {
-		if p.occurrences(local) == 0 || !p.matches(&s.cases[i]) {
-			rest.cases, rest.weight = append(rest.cases, s.cases[i]), append(rest.weight, s.weight[i])
+	rest.cases = make([]judgedCase, 0, len(s.cases))
+	rest.weight = make([]float64, 0, len(s.cases))
+	for i, n := range s.occurrences(p.period, p.cycle) {
+		if n == 0 || !p.matches(&s.cases[i]) {
+			rest.cases = append(rest.cases, s.cases[i])
+			rest.weight = append(rest.weight, s.weight[i])
 		}
 	}
 	return &rest

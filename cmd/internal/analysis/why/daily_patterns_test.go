@@ -176,3 +176,26 @@ func TestOnsetIsFoundDespiteGaps(t *testing.T) {
 		require.Equal(t, age > 4*time.Hour, a.MayBeOlder, age)
 	}
 }
+
+func TestSameHoursFollowTheLocalClock(t *testing.T) {
+	zone, err := time.LoadLocation("Europe/Berlin")
+	require.NoError(t, err)
+	for name, friday := range map[string]time.Time{
+		"daylight saving time starts": time.Date(2026, 3, 27, 0, 0, 0, 0, zone),
+		"daylight saving time ends":   time.Date(2026, 10, 23, 0, 0, 0, 0, zone),
+	} {
+		t.Run(name, func(t *testing.T) {
+			monday := friday.AddDate(0, 0, 3)
+			s := dailyTraffic(rand.New(rand.NewPCG(1, 1)), friday, monday.AddDate(0, 0, 1), 100, func(m moment) float64 {
+				return rateIf(m.Hour() == 12, 1, 0)
+			})
+			for _, midnight := range []time.Time{friday, monday} {
+				from := s.index(midnight.Add(12 * time.Hour).UnixNano())
+				to := s.index(midnight.Add(13 * time.Hour).UnixNano())
+				h := s.compareHours(candidate{}, from, to, len(s.cases), day, keepAll)
+				require.Equal(t, h.usual.All, h.usual.Bad, "all cases at noon fail")
+				require.InEpsilon(t, 3*h.now.All, h.usual.All, 0.25, "there are three other days")
+			}
+		})
+	}
+}

@@ -25,8 +25,7 @@ type sample struct {
 	// byRelease is true if the cases are sorted by release instead of time, so that naming a release would explain nothing.
 	byRelease bool
 
-	zone  *time.Location // time zone of daily patterns
-	local []uint32       // local time of each case in seconds; see localTimes
+	zone *time.Location // time zone of daily patterns
 	// recent is the start of the last of Cases.Periods in Unix nanoseconds, or 0 if the cases have no gaps. The earlier periods serve
 	// only for comparison.
 	recent int64
