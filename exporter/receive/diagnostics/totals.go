@@ -1,6 +1,7 @@
 package diagnostics
 
 import (
+	"slices"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
@@ -19,10 +20,29 @@ const minCallTime = 50 * time.Millisecond
 
 // totals holds what the comparisons need besides their evidence.
 type totals struct {
-	active     bool          // a span has produced an event
-	lastTrace  uint64        // hash of the last trace in which LLM calls were expected
+	active     bool // a span has produced an event
+	awaited    awaitedTraces
 	missedTurn bool          // a call outside any turn has looked like the work on a message
 	usualTurn  time.Duration // moving average of the turns with LLM calls
+}
+
+// maxAwaitedTraces limits the size of an [awaitedTraces].
+const maxAwaitedTraces = 32
+
+// awaitedTraces is a sample of the traces whose LLM calls may come from another service. It keeps the first traces of each
+// minute, because the calls of the newest traces are still on their way.
+type awaitedTraces struct {
+	hashes []uint64
+	since  time.Time
+}
+
+func (a *awaitedTraces) add(trace uint64, now time.Time) {
+	if now.Sub(a.since) >= time.Minute {
+		*a = awaitedTraces{since: now}
+	}
+	if len(a.hashes) < maxAwaitedTraces && !slices.Contains(a.hashes, trace) {
+		a.hashes = append(a.hashes, trace)
+	}
 }
 
 // hasPassed reports whether a check has passed in this receiver.
@@ -135,10 +155,10 @@ func (s *service) observeActivity(step *traces.Step, arrival time.Time) {
 
 // expectCalls records a span that should have come with LLM calls. Any LLM call of the service or the trace passes the check.
 func (s *service) expectCalls(step *traces.Step, trace uint64, arrival time.Time) {
-	s.totals.lastTrace = trace
+	s.totals.awaited.add(trace, arrival)
 	delay := slowSettleTime                      // the span may be a part of a slow first turn
 	if step.IsAgent() || step.MayBeWholeTurn() { // its LLM calls would have ended by now
-		delay = settleTime
+		delay = settleTime + turns.GracePeriod // the calls of another service may wait for their turn
 	}
 	s.recordWithDelay(tracesummary.NoCalls, true, arrival, delay)
 }

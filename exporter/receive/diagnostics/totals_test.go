@@ -109,6 +109,14 @@ func TestHarmlessGapsCauseNoWarning(t *testing.T) {
 		"handoff to an AI agent":  sends(shopChats, turn("c", "u", toolRequest, agent(call))),
 		"failure before the tool": sends(shopChats, failedTurn),
 		"tools without chats":     sends(shop, toolRequest, call),
+		"API in front of a worker": func(s *simulation) {
+			for range 5 {
+				trace, root := s.newID(16), s.newID(8)
+				s.sendInTrace("service.name=api", trace, "", root, request(""))
+				s.wait(4 * time.Second)
+				s.sendInTrace(shopChats, trace, root, s.newID(8), request("", goodTurn))
+			}
+		},
 		"calls after their turn": func(s *simulation) {
 			s.send(shopChats, goodTurn)
 			twoServices(shopChats, 10*time.Second, call)(s)

@@ -3,6 +3,7 @@ package diagnostics
 import (
 	"crypto/rand"
 	"hash/maphash"
+	"slices"
 	"strings"
 	"sync"
 	"time"
@@ -137,7 +138,7 @@ func (t *Tracker) Translated(o *traces.Outcome) {
 		if s := services.get(turn.Service); s != nil {
 			s.observeTurn(turn, t.hash(turn.Conversation), t.hash(turn.User), arrival)
 			if !turn.HasCalls && s.Counts.Calls == 0 {
-				s.totals.lastTrace = t.hash(turn.Trace)
+				s.totals.awaited.add(t.hash(turn.Trace), arrival)
 			}
 		}
 	}
@@ -242,9 +243,9 @@ func (t *Tracker) Reports() []tracesummary.Report {
 // settle updates the evidence that changes without new spans from the service.
 func (t *Tracker) settle(s *service, now time.Time) {
 	// A service needs no LLM calls of its own if another service, such as a gateway, reports the calls of its traces.
-	if t.hasCalls(s.totals.lastTrace) {
+	if slices.ContainsFunc(s.totals.awaited.hashes, t.hasCalls) {
 		s.record(tracesummary.NoCalls, false, now)
-		s.totals.lastTrace = 0
+		s.totals.awaited = awaitedTraces{}
 	}
 	for _, c := range s.checks {
 		if !c.Settled && !c.settlesAt.IsZero() && !now.Before(c.settlesAt) {
