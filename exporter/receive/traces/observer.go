@@ -8,11 +8,11 @@ import (
 
 // Observer follows the processing of spans for diagnostics. It must not modify or keep its arguments.
 type Observer interface {
-	// Received is called with decoded spans. The argument "chats" says whether they go to a [Assembler].
+	// Received is called with decoded spans. The argument "chats" says whether they go to a [turns.Assembler].
 	Received(spans []*span.Span, path span.Path, chats bool)
 	// Translated is called after spans were converted into events.
 	Translated(*Outcome)
-	// Waiting is called with the result of [Assembler.Waits].
+	// Waiting is called with the result of [turns.Assembler.Waits].
 	Waiting(map[string]turns.Wait)
 }
 

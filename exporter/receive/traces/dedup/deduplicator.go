@@ -59,7 +59,7 @@ func (r *Deduplicator) Request(classified []*span.Step, from *Delivery) []*Step 
 	return steps
 }
 
-// Stream is like [Deduplicator.request] for spans from the span stream, which has the spans of all receivers.
+// Stream is like [Deduplicator.Request] for spans from the span stream, which has the spans of all receivers.
 func (r *Deduplicator) Stream(classified []*span.Step) []*Step {
 	steps := make([]*Step, len(classified))
 	for i, s := range classified {

@@ -16,6 +16,7 @@ func (s *Span) IsVoiceAgent() bool {
 	return s.IsVoiceTurn() || strings.HasPrefix(s.scope, "livekit") || strings.HasPrefix(s.scope, "pipecat")
 }
 
+// IsVoiceTurn reports whether the span is a voice framework's own span for a turn.
 func (s *Span) IsVoiceTurn() bool {
 	return s.name == userTurn || s.name == agentTurn || s.attrs.get(turnNumber) != nil
 }
@@ -30,7 +31,7 @@ func (s *Span) Latency() (seconds float64, ok bool) {
 	return 0, false
 }
 
-// ParticipantKind is the attribute that says whether LiveKit's participant is the AI agent itself.
+// participantKind is the attribute that says whether LiveKit's participant is the AI agent itself.
 const participantKind = "lk.participant_kind"
 
 // IsUserTurn reports whether the span covers the user's speech in LiveKit.

@@ -130,6 +130,7 @@ func (attrs attributes) source(f Field) (value, attribute string) {
 // Segment returns the span's own segment and the attribute of the span or its resource that provides it.
 func (s *Span) Segment() (value, attribute string) { return s.ownOrResource(Segment, customSegment) }
 
+// ResourceSegment returns the segment that the span's resource names, or "".
 func (s *Span) ResourceSegment() string { return TruncateName(s.resource.attrs.field(Segment)) }
 
 // BotVersion returns the version that the span or its resource names, or "".

@@ -21,7 +21,7 @@ type Evaluation struct {
 	withdrawn        bool    // the user has taken the feedback back
 	namedAsStars     bool    // the name stands for a rating from 1 to 5, whatever its scores are
 
-	// These fields are set by ScoreScales.decide.
+	// These fields are set by ScoreScales.Decide.
 	scale   scale // the scale that the name's scores support
 	guessed bool  // the sender should be asked to declare the range
 }

@@ -5,6 +5,7 @@ import "github.com/bot-exporter/bot-exporter/collectors/event"
 // Field is a piece of information that different conventions store under different attribute names.
 type Field uint8
 
+// These are the fields.
 const (
 	Chat Field = iota
 	Provider

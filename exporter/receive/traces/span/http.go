@@ -16,6 +16,7 @@ func (s *Span) IsRequest() bool {
 		(s.attrs.get("http.request.method") != nil || s.attrs.get("http.method") != nil || s.attrs.get("method") != nil)
 }
 
+// IsUpgrade reports whether the span has opened a WebSocket.
 func (s *Span) IsUpgrade() bool {
 	return s.attrs.text("http.response.status_code") == switchingProtocols || s.attrs.text("http.status_code") == switchingProtocols
 }

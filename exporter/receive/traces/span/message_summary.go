@@ -14,6 +14,7 @@ import (
 // Role is the author of a message.
 type Role string
 
+// These are the values of Role.
 const (
 	RoleUser      Role = "user"
 	RoleAssistant Role = "assistant"

@@ -10,7 +10,7 @@ const maxPendingVotes = 5000
 // Langfuse score, because scores wait for their turn in the same way.
 type Vote struct {
 	Step        *Step
-	Index       int // index into step.evaluations
+	Index       int // index into Step.Evaluations()
 	arrivedAt   int64
 	Turn        *Turn  // the rated turn, or nil if it is unknown
 	scoreNumber uint64 // position of a score in the order of arrival

@@ -15,7 +15,7 @@ const (
 	VoteWindow = 24 * time.Hour
 )
 
-// MemoryLimits limits the memory of a Assembler. The sizes are estimates in bytes.
+// MemoryLimits limits the memory of an Assembler. The sizes are estimates in bytes.
 type MemoryLimits struct {
 	InGracePeriod int   // number of root spans that wait only for late spans
 	Waiting       int64 // the contents of the spans that are not counted yet

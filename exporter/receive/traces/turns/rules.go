@@ -209,7 +209,13 @@ func (n *node) adoptRequestIDs() {
 
 // canStartTurn reports whether the span n has a conversation ID and can represent a user's message.
 func (n *node) canStartTurn() bool {
-	return n.ID() != "" && n.chat.id != "" && !n.IsEvaluation() && n.Kind() != event.ToolCalled && (n.Kind() != event.LLMCalled || n.IsChatCall())
+	switch {
+	case n.ID() == "", n.chat.id == "", n.IsEvaluation(), n.Kind() == event.ToolCalled:
+		return false
+	case n.Kind() == event.LLMCalled:
+		return n.IsChatCall()
+	}
+	return true
 }
 
 // hasIncidentalID reports whether a span has a conversation ID without being a turn. That applies to
@@ -223,7 +229,8 @@ func (n *node) hasIncidentalID() bool {
 	if !span.IsGenericAttribute(attribute) || n.FollowsConvention() {
 		return false
 	}
-	automatic := n.HasRemoteParent() || n.request != nil && n.request.conversation == keyOf(id) || strings.Contains(n.Scope(), "instrumentation")
+	hasIDOfRequest := n.request != nil && n.request.conversation == keyOf(id)
+	automatic := n.HasRemoteParent() || hasIDOfRequest || strings.Contains(n.Scope(), "instrumentation")
 	return automatic && (!n.contents.hasLLMWork || n.contents.hasProperID && span.IsSessionAttribute(attribute))
 }
 

@@ -267,6 +267,7 @@ func (n *node) findSpan(test func(*Step) bool) *Step {
 func hasUser(s *Step) bool     { return s.user.id != "" }
 func hasLanguage(s *Step) bool { return s.Text(span.Language) != "" }
 
+// UserID returns the user as events have it. An unknown user gets the conversation ID.
 func (t *Turn) UserID() string { return span.ShortenID(cmp.Or(t.user, t.conversation.id)) }
 
 // EventSegment returns the segment of the turn's events, or "".

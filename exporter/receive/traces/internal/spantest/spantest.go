@@ -78,8 +78,9 @@ func toOTLP(r Span) (*trace.Span, string) {
 		case "answer began": // time to first chunk, in milliseconds
 			milliseconds, _ := v.(int)
 			at := s.StartTimeUnixNano + uint64(milliseconds)*1e6
-			s.Events = append(s.Events, &trace.Span_Event{Name: "First Token Stream Event", TimeUnixNano: at})
-			s.Events = append(s.Events, &trace.Span_Event{Name: "First Token Stream Event", TimeUnixNano: 2 * at})
+			for _, chunk := range []uint64{at, 2 * at} {
+				s.Events = append(s.Events, &trace.Span_Event{Name: "First Token Stream Event", TimeUnixNano: chunk})
+			}
 		case "exception": // an exception that was caught
 			s.Events = append(s.Events, &trace.Span_Event{Name: "exception", Attributes: keyValues(Attrs{"exception.type": v})})
 		case "event", "second event":
