@@ -83,6 +83,9 @@ func mentionsTimeout(text string) bool {
 
 // causeOfType classifies an exception class or a value of error.type.
 func causeOfType(name string) cause {
+	if name == "" { // most spans have no error
+		return ""
+	}
 	if c := controlFlowTypes[name[strings.LastIndexAny(name, ".$")+1:]]; c != "" {
 		return c
 	}

@@ -50,12 +50,9 @@ type Step struct {
 	dedupKey string
 }
 
-// Classify decides whether a span is an LLM call, a tool call or an agent run. The step takes over the span.
-func Classify(s *Span, path Path) *Step {
-	step := &Step{}
-	step.recognize(s, path)
-	return step
-}
+// Classify decides whether a span is an LLM call, a tool call or an agent run, and stores the result in a new step that the
+// caller has allocated. The step takes over the span.
+func Classify(step *Step, s *Span, path Path) { step.recognize(s, path) }
 
 // ClassifyAll is like [classify] for the spans of one request, whose steps share one allocation.
 func ClassifyAll(spans []*Span, path Path) []*Step {
@@ -69,8 +66,8 @@ func ClassifyAll(spans []*Span, path Path) []*Step {
 }
 
 // Stub returns a step that has only the name and the bot of s, and so needs little memory.
-func (s *Step) Stub() *Step {
-	return &Step{Span: &Span{name: strings.Clone(s.name)}, bot: strings.Clone(s.bot)}
+func (s *Step) Stub() Step {
+	return Step{Span: &Span{name: strings.Clone(s.name)}, bot: strings.Clone(s.bot)}
 }
 
 // recognize initializes s from a span and classifies it as an LLM call, tool call, agent run or

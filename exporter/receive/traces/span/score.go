@@ -25,16 +25,16 @@ func (s *Span) IsTraceScore() bool {
 func (s *Span) ScoredSession() string { return s.attrs.text(scoreSession) }
 
 // WithBot returns a copy of a score that belongs to the given bot. Scores name no service themselves.
-func (s *Step) WithBot(bot string) *Step {
+func (s *Step) WithBot(bot string) Step {
 	score := *s
 	score.bot = bot
-	return &score
+	return score
 }
 
 // WithTimeInID returns a copy of a score whose ID differs from the ID of the same score at another time.
-func (s *Step) WithTimeInID() *Step {
+func (s *Step) WithTimeInID() Step {
 	score := *s
 	score.Span = new(*s.Span)
 	score.id += "/" + strconv.FormatUint(s.end, 10)
-	return &score
+	return score
 }

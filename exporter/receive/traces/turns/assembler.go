@@ -48,10 +48,10 @@ func (c *Assembler) Add(spans []*span.Span, path span.Path, at int64) {
 	added := make([]*node, 0, len(spans))
 	var scored []*span.Step
 	for _, decoded := range spans {
-		s := newStep(span.Classify(decoded, path)) // allocated one by one, because one waiting span must not keep the others in memory
+		s := newStep(decoded, path) // allocated one by one, because one waiting span must not keep the others in memory
 		if s.IsScore() {
 			if c.addScore(s) {
-				scored = append(scored, s.classified)
+				scored = append(scored, &s.classified)
 			}
 			continue
 		}
@@ -70,7 +70,7 @@ func (c *Assembler) Add(spans []*span.Span, path span.Path, at int64) {
 		}
 		added = append(added, n)
 		if len(s.Evaluations()) > 0 {
-			scored = append(scored, s.classified)
+			scored = append(scored, &s.classified)
 		}
 	}
 	c.scales.Decide(scored) // on arrival, because the spans of one request can be completed at different times

@@ -24,7 +24,7 @@ type Completed struct {
 func (w *Completed) Deduplicate(d *dedup.Deduplicator) {
 	classified := make([]*span.Step, len(w.Steps))
 	for i, s := range w.Steps {
-		classified[i] = s.classified
+		classified[i] = &s.classified
 	}
 	for i, merged := range d.Stream(classified) {
 		w.Steps[i].merged = merged

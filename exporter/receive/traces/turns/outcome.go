@@ -173,7 +173,7 @@ func reconcileTree(root *node) {
 	var steps []*span.Step
 	var collect func(*node)
 	collect = func(n *node) {
-		steps = append(steps, n.classified)
+		steps = append(steps, &n.classified)
 		for _, child := range n.children {
 			if !child.counted {
 				collect(child)

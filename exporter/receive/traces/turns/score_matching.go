@@ -56,7 +56,7 @@ func (c *Assembler) decideLateScales(votes []Vote) {
 	var late []*span.Step
 	for _, v := range votes {
 		if v.needsScale {
-			late = append(late, v.Step.classified)
+			late = append(late, &v.Step.classified)
 		}
 	}
 	c.scales.Decide(late)

@@ -10,7 +10,7 @@ type classified = span.Step
 
 // Step is a classified span together with its place in a conversation.
 type Step struct {
-	*classified
+	classified
 	// chat and user start as the span's own IDs. A span without them can adopt the IDs of related spans.
 	chat, user identifier
 
@@ -29,8 +29,9 @@ type Step struct {
 // identifier is a conversation ID or user ID, and the attribute that provides it.
 type identifier struct{ id, attribute string }
 
-func newStep(classified *span.Step) *Step {
-	s := &Step{classified: classified}
+func newStep(decoded *span.Span, path span.Path) *Step {
+	s := &Step{}
+	span.Classify(&s.classified, decoded, path)
 	s.chat.id, s.chat.attribute = s.Conversation()
 	s.user.id, s.user.attribute = s.UserID()
 	return s
@@ -39,7 +40,7 @@ func newStep(classified *span.Step) *Step {
 // Deduplicated returns the step with the relations that [Completed.Deduplicate] has found. Scores and deferred answers have none.
 func (s *Step) Deduplicated() *dedup.Step {
 	if s.merged == nil {
-		return dedup.Alone(s.classified)
+		return dedup.Alone(&s.classified)
 	}
 	return s.merged
 }
