@@ -55,6 +55,13 @@ func (e *Evidence) Add(failed bool, at int64) {
 	}
 }
 
+// Retract turns the newest failure into a pass.
+func (e *Evidence) Retract() {
+	e.Failures &= e.Failures - 1
+	e.LastPass = e.Last
+	e.Passed = true
+}
+
 // merge combines the evidence of two receivers. The newer results count, so a fix that one receiver has seen clears the warning.
 func (e Evidence) merge(o Evidence) Evidence {
 	if o.Last >= e.Last {

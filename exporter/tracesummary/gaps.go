@@ -8,8 +8,10 @@ const (
 )
 
 const (
-	turnSpanRemedy  = "create a span around each turn, including the first of a chat, and set gen_ai.conversation.id on it"
-	toolSpanRemedy  = "create a span around each tool call, and set gen_ai.operation.name=execute_tool and gen_ai.tool.name on it"
+	turnSpanRemedy = "create a span around each turn, including the first of a chat, set gen_ai.conversation.id on it, and end it " +
+		"when the reply is complete"
+	toolSpanRemedy = "create a span around each tool call, inside the span of the turn, and set gen_ai.operation.name=execute_tool " +
+		"and gen_ai.tool.name on it"
 	callSpanRemedy  = "instrument the LLM client library, and check that the instrumentation supports its version"
 	ignoredIDRemedy = "if such a request handles a user message, set gen_ai.conversation.id on it"
 )
@@ -18,7 +20,8 @@ var (
 	noCalls = Warning{
 		Problem: "service has sent no spans for LLM calls",
 		Remedy: callSpanRemedy + ". If there is no such instrumentation, create a span around each call, and set " +
-			"gen_ai.operation.name=chat and gen_ai.request.model on it",
+			"gen_ai.operation.name=chat and gen_ai.request.model on it. If another service makes the calls, pass it the trace " +
+			"context. Ignore this warning if the bot uses no LLM",
 	}
 	requestsWithoutCalls = Warning{
 		Problem: "service has requests with a session ID but no LLM calls, so they are not counted as turns",
@@ -26,11 +29,12 @@ var (
 	}
 	turnsWithoutCalls = Warning{
 		Problem: "service has turns without LLM calls",
-		Remedy:  "make the calls while the span of the turn is the current span. If the calls are missing from the totals, " + callSpanRemedy,
+		Remedy: "make the calls while the span of the turn is the current span. If the calls are missing from the totals, " +
+			callSpanRemedy + ". If the turns do other work instead, mark that work as a tool call",
 	}
 	callsInOtherService = Warning{
 		Problem: "service passes its turns to another service, whose calls, tools and handovers are not counted for its chats",
-		Remedy:  "add the same bot.id and bot.chats=true to OTEL_RESOURCE_ATTRIBUTES in both services",
+		Remedy:  "add the same bot.id and bot.chats=true to OTEL_RESOURCE_ATTRIBUTES in both services, unless the other is only an LLM gateway",
 	}
 	callsOutsideTurns = Warning{
 		Problem: "service has LLM calls that belong to no turn, so their chats and messages are not counted",
@@ -50,7 +54,7 @@ func (r *Report) gapBetweenCallsAndTurns() (w Warning, ok bool) {
 	empty := r.evidence(TurnWithoutCalls)
 
 	switch {
-	case r.needsNoLLM():
+	case r.needsNoLLM(), r.usesGateway():
 		return Warning{}, false
 	case inChats && empty.hasLargeGap(minTurnsWithoutCalls):
 		return r.explainTurnsWithoutCalls(), true
@@ -67,6 +71,12 @@ func (r *Report) gapBetweenCallsAndTurns() (w Warning, ok bool) {
 // needsNoLLM reports whether the service seems to be a menu bot, because it has no LLM calls and almost always replies at once.
 func (r *Report) needsNoLLM() bool {
 	return !r.tracesHaveCalls() && 4*r.Counts.InstantReplies > 3*r.Counts.BotMessages
+}
+
+// usesGateway reports whether the service has its own turns and tools, and leaves only the LLM calls to another service.
+func (r *Report) usesGateway() bool {
+	c := r.Counts
+	return c.Chats > 0 && c.ToolCalls > 0 && c.Calls == 0 && r.tracesHaveCalls()
 }
 
 // tracesHaveCalls reports whether this service or another has sent LLM calls in the service's traces.

@@ -105,9 +105,12 @@ func (r *Report) Unavailable() (list []string) {
 		add(c.Handovers == 0, "handovers and containment, because "+r.reasonForNoHandovers())
 		add(c.Ratings == 0, "feedback and satisfaction, because no rating was found")
 	}
-	add(len(r.Names.IgnoredID) > 0, "messages in requests that have "+strings.Join(r.Names.IgnoredID, " or ")+
-		" but no LLM call, because page views can have that ID too; "+ignoredIDRemedy)
+	add(len(r.Names.IgnoredID) > 0, "messages without an LLM call, because a request with only "+
+		strings.Join(r.Names.IgnoredID, " or ")+" may be a page view; "+ignoredIDRemedy)
 	switch {
+	case r.needsNoLLM():
+		add(true, "LLM calls, tokens and cost, because the turns have no LLM calls and are too short for them; if the bot uses an LLM, "+
+			"end the span of each turn only when the reply is complete, and "+callSpanRemedy)
 	case c.Calls == 0:
 		add(true, "LLM calls, tokens and cost, because no span is an LLM call")
 	case c.PricedCalls > 0:
@@ -127,8 +130,8 @@ func (r *Report) CountsChats() bool { return r.ChatMode == ChatsEnabled && !r.se
 
 func (r *Report) reasonForNoHandovers() string {
 	switch {
-	case r.Counts.UncountedTools > 0:
-		return "the model has requested tools that no span names; " + toolSpanRemedy
+	case r.Evidence[UncountedTool].Failures != 0:
+		return "the model has requested tools without a span; " + toolSpanRemedy
 	case r.Counts.ToolCalls == 0:
 		return "no span names a tool; if the bot has tools, " + toolSpanRemedy
 	}

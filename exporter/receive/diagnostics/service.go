@@ -241,7 +241,7 @@ func (s *service) observeCall(e *traces.Emitted, arrival time.Time) {
 
 // observeTurn records a turn, given the hashes of its conversation ID and user ID.
 func (s *service) observeTurn(t *turns.Summary, conversation, user uint64, arrival time.Time) {
-	s.compareTools(t, arrival)
+	s.compareTools(t, conversation, arrival)
 	if t.Resumed {
 		return
 	}

@@ -4,13 +4,14 @@ import (
 	"slices"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // This file compares the totals of a service: its LLM calls inside and outside turns, its turns with and without LLM calls, and
-// its tools requested and counted. The comparisons know no framework, so they also find mistakes in unknown software.
+// its tools requested and counted. The comparisons depend on no framework, so they also find mistakes in unknown software.
 
 // minFixTime is the shortest pause in which somebody can read a warning and restart the service.
 const minFixTime = 15 * time.Second
@@ -18,12 +19,18 @@ const minFixTime = 15 * time.Second
 // minCallTime is shorter than any turn with an LLM call.
 const minCallTime = 50 * time.Millisecond
 
-// totals holds what the comparisons need besides their evidence.
+// maxOpenRequests limits totals.openRequests.
+const maxOpenRequests = 64
+
+// totals holds the state of the comparisons, apart from their evidence.
 type totals struct {
 	active     bool // a span has produced an event
 	awaited    awaitedTraces
 	missedTurn bool          // a call outside any turn has looked like the work on a message
-	usualTurn  time.Duration // moving average of the turns with LLM calls
+	hasMarks   bool          // a call has been marked as background work
+	usualTurn  time.Duration // moving average of the turns with LLM calls and without tools
+	// openRequests holds the hashes of the latest conversations whose last turn had an uncounted tool request.
+	openRequests bounded.Map[uint64, bool]
 }
 
 // maxAwaitedTraces limits the size of an [awaitedTraces].
@@ -76,8 +83,12 @@ func (s *service) compareCall(step *traces.Step, arrival time.Time) {
 	case purpose == turns.ServesUser:
 		s.totals.missedTurn = true
 		s.compare(name, true, arrival)
-	case purpose == turns.UnknownPurpose && !s.hasPassed(name):
+	case s.hasPassed(name):
+	case purpose == turns.UnknownPurpose:
 		s.compare(name, true, arrival)
+	case purpose == turns.Background && !s.totals.hasMarks: // the sender has followed the warning's advice
+		s.totals.hasMarks = true
+		s.restart(name, arrival)
 	}
 }
 
@@ -91,25 +102,25 @@ func (s *service) passCall(arrival time.Time) {
 }
 
 // compareTurn records whether a turn has LLM calls. Once some turn has had calls, a turn without them counts only if it is too
-// slow for a canned reply, and no tool explains the time.
+// slow for a canned reply, and no other work explains the time.
 func (s *service) compareTurn(t *turns.Summary, arrival time.Time) {
 	const name = tracesummary.TurnWithoutCalls
 	if t.Answered && t.Duration < minCallTime {
 		s.Counts.InstantReplies++
 	}
 	usual := s.totals.usualTurn
-	isSlow := usual > 0 && t.Duration >= usual/2
+	isSlow := usual > 0 && t.Duration >= usual*3/4
 	switch {
 	case t.HasCalls:
 		if !s.hasPassed(name) { // the failures so far may have been canned replies
 			s.restart(name, arrival)
 		}
 		s.record(name, false, arrival)
-		if t.Answered {
+		if t.Answered && t.ToolRequests == 0 {
 			s.totals.usualTurn = movingAverage(usual, t.Duration)
 		}
 	case !t.Answered:
-	case !s.hasPassed(name), isSlow && t.Asked && !t.HasTools:
+	case !s.hasPassed(name), isSlow && t.Asked && !t.HasOtherWork:
 		s.record(name, true, arrival)
 	}
 }
@@ -129,15 +140,21 @@ func (s *service) observeLateCall(arrival time.Time) {
 }
 
 // compareTools records whether the tools that the model has requested in a turn are counted.
-func (s *service) compareTools(t *turns.Summary, arrival time.Time) {
+func (s *service) compareTools(t *turns.Summary, conversation uint64, arrival time.Time) {
 	if !t.Answered { // the turn is still running, or has failed before it could run the tools
 		return
 	}
+	if t.ExtraTools && s.totals.openRequests.Peek(conversation) { // the tool has waited for the user's confirmation
+		s.checks[tracesummary.UncountedTool].Retract()
+		s.Counts.UncountedTools--
+	}
+	s.totals.openRequests.Delete(conversation)
 	for i := range t.ToolRequests {
 		uncounted := i < t.UncountedRequests
 		s.compare(tracesummary.UncountedTool, uncounted, arrival)
 		if uncounted {
 			s.Counts.UncountedTools++
+			s.totals.openRequests.Put(conversation, true, maxOpenRequests)
 		}
 	}
 }

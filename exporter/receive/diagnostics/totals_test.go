@@ -51,16 +51,20 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 		want    string
 		fix     trial
 	}{
-		"first messages without an ID": {chatting(times(3, noID, goodTurn, goodTurn)), fmt.Sprintf(outside, "3 of 9"), fixedChats},
-		"all first messages at once":   {chatting(times(5, noID), times(9, goodTurn)), fmt.Sprintf(outside, "5 of 14"), fixedChats},
-		"agent runs without an ID":     {chatting(times(2, goodTurn, agent(call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
-		"only a user ID":               {chatting(times(2, goodTurn, turn("", "u", call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
+		"first messages without an ID":  {chatting(times(3, noID, goodTurn, goodTurn)), fmt.Sprintf(outside, "3 of 9"), fixedChats},
+		"all first messages at once":    {chatting(times(5, noID), times(9, goodTurn)), fmt.Sprintf(outside, "5 of 14"), fixedChats},
+		"agent runs without an ID":      {chatting(times(2, goodTurn, agent(call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
+		"calls after their turn's span": {chatting(times(2, goodTurn, request("", turn("c", "u"), call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
+		"only background jobs":          {sends(shopChats, call), fmt.Sprintf(outside, "1 of 1"), sends(shopChats, parent("bot.chats=false", call))},
+		"only a user ID":                {chatting(times(2, goodTurn, turn("", "u", call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
 		"requests for titles": {chatting(times(2, goodTurn, noID)), "set bot.chats=false on a span",
 			chatting(times(4, goodTurn, request("bot.chats=false", call)))},
 
 		"no tool spans": {chatting(times(2, turn("c", "u", toolRequest, call))), fmt.Sprintf(tools, "2 of 2"), fixedTools},
 		"only the result shows a tool": {sends(shopChats, turn("c", "u", call, parent(call.attributes+" gen_ai.prompt.2.role=tool"))),
 			fmt.Sprintf(tools, "1 of 1"), fixedTools},
+		"tool awaits a confirmation": {sends(shopChats, turn("c", "u", toolRequest), turn("other", "u", tool("track"), call)),
+			fmt.Sprintf(tools, "1 of 1"), sends(shopChats, turn("c", "u", tool("refund"), call))},
 		"last tool has no span": {sends(shopChats, turn("c", "u", toolRequest, tool("search"), toolRequest)),
 			fmt.Sprintf(tools, "1 of 2"), fixedTools},
 		"named tool has no span": {sends(shopChats, toolTurn, turn("c", "u", namedRequest("refund"), call)),
@@ -101,6 +105,12 @@ func TestHarmlessGapsCauseNoWarning(t *testing.T) {
 		"bot without an LLM":      chatting(times(4, cannedTurn)),
 		"canned replies":          chatting(times(4, goodTurn, cannedTurn, cannedTurn)),
 		"buttons that run tools":  chatting(times(4, goodTurn, turn("c", "u", tool("track")))),
+		"answers from embeddings": chatting(times(4, goodTurn, turn("c", "u", parent("gen_ai.operation.name=embeddings")))),
+		"agent inside a tool":     sends(shopChats, turn("c", "u", toolRequest, parent(tool("ask").attributes, toolRequest, tool("search"), call), call)),
+		"tools here and calls in a gateway": func(s *simulation) {
+			s.send(shopChats, turn("c", "u", tool("search")))
+			twoServices("service.name=gateway", 0, call)(s)
+		},
 		"tool spans":              chatting(times(4, toolTurn)),
 		"two spans for a call":    sends(shopChats, turn("c", "u", parent(toolRequest.attributes, toolRequest), tool("search"), call)),
 		"tools in the messages":   sends(shopChats, turn("c", "u", namedRequest("search"), call)),
@@ -144,12 +154,12 @@ func TestBackgroundJobsAfterARestartCauseNoWarning(t *testing.T) {
 
 func TestReportExplainsWhatIsNotCounted(t *testing.T) {
 	for want, root := range map[string]testSpan{
-		"; 1 LLM call outside any turn.":                                        call,
-		"; 1 tool request without a tool call.":                                 turn("c", "u", toolRequest),
-		"containment, because no span names a tool":                             goodTurn,
-		"containment, because the model has requested tools that no span names": turn("c", "u", toolRequest),
-		"containment, because none of the tools in the turns is known":          toolTurn,
-		"messages in requests that have session.id but no LLM call":             request("session.id=c"),
+		"; 1 LLM call outside any turn.":                                       call,
+		"; 1 tool request without a tool call.":                                turn("c", "u", toolRequest),
+		"containment, because no span names a tool":                            goodTurn,
+		"containment, because the model has requested tools without a span":    turn("c", "u", toolRequest),
+		"containment, because none of the tools in the turns is known":         toolTurn,
+		"messages without an LLM call, because a request with only session.id": request("session.id=c"),
 	} {
 		t.Run(want, func(t *testing.T) {
 			s := newSimulation(t)

@@ -19,9 +19,11 @@ type Summary struct {
 	Asked, Answered                      bool
 	Resumed                              bool // an earlier Summary has described the turn while it was still running
 	Duration                             time.Duration
-	HasCalls, HasTools                   bool // the turn has spans for LLM calls or tool calls
+	HasCalls                             bool // the turn has an LLM call that generates text
+	HasOtherWork                         bool // the turn has tool calls, embeddings or similar calls
 	// ToolRequests is the number of LLM calls that requested tools, and UncountedRequests is how many of them have no tool call.
 	ToolRequests, UncountedRequests int
+	ExtraTools                      bool // the turn has more tool calls than requests
 	Connection                      bool // the turn's span is a WebSocket or another long-lived connection
 	SeveralMessages                 bool // the turn's LLM calls show that the user wrote more than once
 }
@@ -47,18 +49,20 @@ func (c *Assembler) summarize(e *Exchange) {
 	s.Resumed = e.lateAnswer
 	s.Duration = time.Duration(span.Interval{Start: e.start, End: e.end}.Length())
 	s.HasCalls = e.totals.hasCalls
-	s.HasTools = e.totals.tools > 0
+	s.HasOtherWork = e.totals.hasOtherWork
+	s.ExtraTools = e.totals.tools > e.totals.requests
 	s.ToolRequests = int(e.totals.requests)
 	s.UncountedRequests = e.totals.uncountedRequests(c.stateOf(s.Service).hasToolSpans)
 }
 
 // totals counts the work in a turn.
 type totals struct {
-	requests   int32 // LLM calls that requested tools
-	results    int32 // LLM calls whose messages show that tools ran before them
-	tools      int32 // spans that can have served a request
-	namesTools bool  // the messages name the tools
-	hasCalls   bool
+	requests     int32 // LLM calls that requested tools
+	results      int32 // LLM calls whose messages show that tools ran before them
+	tools        int32 // spans that can have served a request
+	namesTools   bool  // the messages name the tools
+	hasCalls     bool
+	hasOtherWork bool
 }
 
 // tally adds a span to the turn's totals. The argument "before" is the turn's progress without that span.
@@ -68,6 +72,9 @@ func (t *Turn) tally(n *node, before *progress) {
 		n.lateCall = t.exchange == nil
 	}
 	if !n.IsChatCall() {
+		if n.IsActivity() && !n.IsAgent() {
+			t.totals.hasOtherWork = true
+		}
 		if t.servesToolRequest(n) {
 			t.totals.tools++
 		}
@@ -94,8 +101,8 @@ func (t *Turn) tally(n *node, before *progress) {
 // agents and their final answer as tools.
 func (t *Turn) servesToolRequest(n *node) bool {
 	switch {
-	case n.hasWaitingParent() && n.parent.Kind() == event.ToolCalled: // a part of the same tool call
-		return false
+	case n.hasWaitingParent() && n.parent.Kind() == event.ToolCalled: // a duplicate or a part, unless it is another tool
+		return n.IsToolExecution() && n.DedupKey() != n.parent.DedupKey()
 	case n.IsToolExecution():
 		return true
 	case !t.wantsTool:
@@ -123,8 +130,10 @@ const (
 	UnknownPurpose Purpose = iota
 	// ServesUser means that the span looks like the work on a message, so a turn is probably missing.
 	ServesUser
-	// SideWork means that the sender has marked the span as background work, or that its HTTP request has a turn.
+	// SideWork means that the span's HTTP request has a turn with its own LLM calls.
 	SideWork
+	// Background means that the sender has marked the span with bot.chats=false.
+	Background
 )
 
 // findPurposes sets the purposes of the counted spans, among which each span follows its descendants.
@@ -137,19 +146,28 @@ func findPurposes(done []*node) {
 		if n.hasWaitingParent() {
 			n.purpose = max(n.purpose, n.parent.purpose)
 		}
-		n.lacksCalls = n.purpose != SideWork && n.chat.id != "" && !n.contents.hasLLMWork && n.hasIncidentalID()
+		if n.chat.id != "" && n.firstTurn == nil && n.purpose <= ServesUser {
+			n.lacksCalls = !n.contents.hasLLMWork && !n.isConnection() && n.hasIncidentalID()
+		}
 	}
 }
 
 func (n *node) ownPurpose() Purpose {
 	inRequest := n.request != nil
 	switch {
-	case n.IsBackground(), inRequest && len(n.request.turns.entries) > 0:
+	case n.IsBackground():
+		return Background
+	case inRequest && n.request.hasTurnWithCalls():
 		return SideWork
 	case inRequest, n.IsServer(), n.IsAgent(), n.user.id != "", n.UserMessages() > 1, n.WantsTool():
 		return ServesUser
 	}
 	return UnknownPurpose
+}
+
+func (r *httpRequest) hasTurnWithCalls() bool {
+	turns := r.turns.entries
+	return len(turns) > 0 && turns[0].value.totals.hasCalls
 }
 
 // Purpose returns the purpose of a span outside any turn.
