@@ -28,7 +28,7 @@ func TestShutdownWaitsForGRPCCalls(t *testing.T) {
 		code  string
 	}{
 		"finishes":       {time.Second, ok},
-		"takes too long": {4 * time.Second, unavailable},
+		"takes too long": {3500 * time.Millisecond, unavailable}, // no part arrives at the very moment of the abort
 		"stalls":         {time.Minute, unavailable},
 	} {
 		t.Run(name, func(t *testing.T) {
