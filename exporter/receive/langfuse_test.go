@@ -115,7 +115,7 @@ func TestVoteTakesItsBotFromTheTurn(t *testing.T) {
 	r.sendTurn("shop")
 	r.run()
 	r.awaitEvents(receivetest.EventsPerTurn + 1)
-	require.Regexp(t, `"bot":"shop".*"rating":"negative".*"bot.feedback.given"`, r.Payloads())
+	require.Regexp(t, `"bot.feedback.given".*"bot":"shop".*"rating":"negative"`, r.Payloads())
 	for _, m := range r.Messages(spanStream) {
 		require.NotContains(t, string(m.Data), "secret")
 	}
