@@ -16,6 +16,7 @@ type converter struct {
 	byChat        spool.Sorter
 
 	messageRows, withoutTime int
+	withoutAnswer            int
 	firstWithoutTime         int64 // line
 }
 
@@ -125,6 +126,9 @@ func (c *converter) convert(record []byte) error {
 	chat := hash(e.chat)
 	if reason == "" {
 		c.order.observe(chat, &e)
+		if !e.is(hasAnswer) {
+			c.withoutAnswer++
+		}
 	}
 	c.record = e.appendTo(c.record[:0])
 	return c.byChat.Add(spool.Key{chat, at}, c.record)

@@ -41,6 +41,8 @@ func describe(c *converter, a *assembler) {
 	s.HasUsers, s.HasBots, s.HasChannels = c.filled[colUser], c.filled[colBot], c.filled[colChannel]
 	s.HasFallbacks = c.filled[colFallback] || c.filled[colIntent]
 	s.HasResponseTimes = 2*a.timedAnswers > a.answers
+	s.AlwaysAnswered = a.pairs && c.withoutAnswer == 0
+	s.RowsAreChats = a.pairs && !c.filled[colChat] && !c.filled[colUser]
 	for m := range numMeanings {
 		if note, used := noteOn(m, c, a); used {
 			s.Columns = append(s.Columns, Column{Meaning: m.String(), Name: c.nameOf(m), Note: note})

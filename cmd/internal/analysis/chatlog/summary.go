@@ -24,6 +24,10 @@ type Summary struct {
 	HasFallbacks     bool `json:"has_fallbacks"`
 	HasResponseTimes bool `json:"has_response_times"`
 
+	// These fields report that the layout of the table dictates some KPIs, which are then unknown too.
+	AlwaysAnswered bool `json:"always_answered"` // each row is a question with its answer, and no answer is missing
+	RowsAreChats   bool `json:"rows_are_chats"`  // nothing connects the rows, so each question counts as a chat
+
 	First time.Time `json:"first"` // time of the first event
 	Last  time.Time `json:"last"`  // time of the last event
 }
