@@ -227,7 +227,18 @@ func (c *csvReader) isNote(cells []string) bool {
 	isTotal := slices.ContainsFunc(totalLabels, func(total string) bool {
 		return len(total) == len(label) && strings.EqualFold(total, label)
 	})
-	return c.timed && (isTotal || isComment(cells)) && !hasTime(cells)
+	if isTotal {
+		return c.timed && !slices.ContainsFunc(cells, isTimeRatherThanSum)
+	}
+	return c.timed && isComment(cells) && !hasTime(cells)
+}
+
+// isTimeRatherThanSum is like resemblesTime, but requires a time of day or a Unix time.
+func isTimeRatherThanSum(cell string) bool {
+	if !resemblesTime(cell) {
+		return false
+	}
+	return strings.Contains(cell, ":") || isTimeValue([]byte(cell))
 }
 
 func (c *csvReader) skipBadRow(reason string, line int) error {

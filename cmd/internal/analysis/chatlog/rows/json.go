@@ -9,10 +9,14 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json/jsontext"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/exports"
 )
 
 const (
 	chatPrefix = "chat."
+	// ChatNumber is the column that numbers the chats of a table with nested messages.
+	ChatNumber = chatPrefix + "#"
 	// maxNestedColumns is the number of columns from which new nested keys are ignored. Metadata that uses IDs as keys would otherwise
 	// add columns without end.
 	maxNestedColumns = MaxColumns / 2
@@ -28,6 +32,7 @@ type jsonReader struct {
 
 	line, lineOffset int // a position in the current record, and its line
 	pending          []pendingRow
+	returned         int // number of pending rows that have been returned
 	chats            int
 	chat             int32    // the chat to which chatCells belong
 	chatCells        []string // cells that all messages of the chat share
@@ -41,8 +46,13 @@ type jsonReader struct {
 
 // pendingRow is a message in the current record that has not been returned yet.
 type pendingRow struct {
-	message, chat int32 // chat is -1 for a row that is not nested
-	opening       bool  // the message is the source of an Intercom conversation
+	message int32
+	chat    int32 // -1 for a row that is not nested
+	replies int32 // the list of replies in the message, or -1
+	wrapped bool  // the parent of the message has further values about it
+
+	time, chatID int32            // the members that a reply inherits, or 0
+	opening      *exports.Opening // set if the message is stored in the chat itself
 }
 
 // span locates a cell in jsonReader.values.
@@ -68,7 +78,7 @@ func newJSONReader(t *table, sample []byte, in io.Reader) (*jsonReader, error) {
 	t.hasHeader = true
 	err := j.detect(sample)
 	if t.nested {
-		j.path = append(j.path[:0], chatPrefix+"#"...)
+		j.path = append(j.path[:0], ChatNumber...)
 		j.column(false)
 	}
 	return j, err
@@ -122,7 +132,8 @@ func (j *jsonReader) detect(sample []byte) error {
 	}
 	chats, rows := 0, 0
 	for _, record := range records[:min(len(records), sampleRecords)] {
-		if j.isChat(record) || j.opening(record) >= 0 {
+		_, hasOpening := j.opening(record)
+		if hasOpening || j.isChat(record) {
 			chats++
 		} else if j.traitsOf(record).isRow() {
 			rows++
@@ -164,7 +175,9 @@ func (j *jsonReader) isColumnar(n int32) bool {
 }
 
 func (j *jsonReader) next() (Row, error) {
-	for len(j.pending) == 0 {
+	for j.returned == len(j.pending) {
+		j.pending = j.pending[:0]
+		j.returned = 0
 		record, line, err := j.stream.next()
 		if err != nil {
 			return Row{}, err
@@ -178,21 +191,21 @@ func (j *jsonReader) next() (Row, error) {
 		case j.nested && j.hasChildren(0):
 			j.queueChat(0)
 		case j.kind(0) == '{':
-			return j.row(pendingRow{chat: -1})
+			j.queueMessage(pendingRow{chat: -1})
 		default:
 			j.skipped[skipNotObject]++
 		}
 	}
-	p := j.pending[0]
-	j.pending = j.pending[1:]
+	p := j.pending[j.returned]
+	j.returned++
 	return j.row(p)
 }
 
 // queueChat queues the messages of a chat, or of all the chats in an object such as a user.
 func (j *jsonReader) queueChat(chat int32) {
 	before := len(j.pending)
-	if source := j.opening(chat); source >= 0 {
-		j.pending = append(j.pending, pendingRow{source, chat, true})
+	if p, ok := j.opening(chat); ok {
+		j.queueMessage(p)
 	}
 	if c := j.find(chat); c.confidence != notMessages {
 		for element := range j.children(c.list) {
@@ -203,7 +216,7 @@ func (j *jsonReader) queueChat(chat int32) {
 				j.skipped[skipNotObject]++
 			default:
 				if message := j.unwrap(element); j.hasChildren(message) {
-					j.pending = append(j.pending, pendingRow{message: message, chat: chat})
+					j.queueMessage(pendingRow{message: message, chat: chat, wrapped: message != element})
 				}
 			}
 		}
@@ -212,12 +225,21 @@ func (j *jsonReader) queueChat(chat int32) {
 	}
 }
 
-// opening returns the first message of an Intercom conversation, which is not among its parts, or -1.
-func (j *jsonReader) opening(chat int32) int32 {
-	if source := j.member(chat, "source"); source >= 0 && j.member(source, "author") >= 0 && j.member(chat, "conversation_parts") >= 0 {
-		return source
+// opening returns the first message of a chat if a known export stores it outside the list of messages.
+func (j *jsonReader) opening(chat int32) (p pendingRow, ok bool) {
+	for i := range exports.Known {
+		rule := exports.Known[i].Opening
+		if rule == nil || j.member(chat, rule.ListKey) < 0 {
+			continue
+		}
+		for _, key := range rule.Keys {
+			message := j.member(chat, key)
+			if message >= 0 && j.member(message, rule.AuthorKey) >= 0 {
+				return pendingRow{message: message, chat: chat, opening: rule}, true
+			}
+		}
 	}
-	return -1
+	return p, false
 }
 
 func (j *jsonReader) row(p pendingRow) (Row, error) {
@@ -226,15 +248,25 @@ func (j *jsonReader) row(p pendingRow) (Row, error) {
 		j.startChat(p.chat)
 	}
 	j.path = j.path[:0]
-	j.addMembers(p.message, -1, false)
-	if p.opening {
-		if created := j.member(p.chat, "created_at"); created >= 0 {
-			j.addText("created_at", string(j.appendCell(nil, created)))
+	j.addMembers(p.message, p.replies, false)
+	j.addInherited(p)
+	if p.wrapped {
+		j.addWrapper(p.message)
+	}
+	if rule := p.opening; rule != nil {
+		if created := j.member(p.chat, rule.TimeKey); created >= 0 {
+			j.addText(rule.TimeKey, string(j.appendCell(nil, created)))
 		}
-		j.addText("part_type", "comment")
+		j.addText(rule.KindKey, rule.Kind)
 	}
 	j.cells = j.flush(append(j.cells[:0], j.chatCells...))
 	return Row{j.line, j.cells}, j.err
+}
+
+// addWrapper adds the values next to a wrapped message, such as its rating.
+func (j *jsonReader) addWrapper(message int32) {
+	j.path = j.path[:0]
+	j.addMembers(j.nodes[message].parent, message, false)
 }
 
 // moveTo updates j.line for a position in the current record.
@@ -251,7 +283,7 @@ func (j *jsonReader) moveTo(offset int) {
 func (j *jsonReader) startChat(chat int32) {
 	j.chat = chat
 	j.chats++
-	j.addText(chatPrefix+"#", strconv.Itoa(j.chats))
+	j.addText(ChatNumber, strconv.Itoa(j.chats))
 	// The first value of a column wins, so the keys of the chat precede the keys of the objects inside and around it.
 	end := chat + 1
 	if c := j.find(chat); c.confidence != notMessages {

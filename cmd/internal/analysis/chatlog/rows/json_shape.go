@@ -46,17 +46,48 @@ func isTimeValue(raw []byte) bool {
 	if raw[0] == '"' {
 		return len(raw) < 40 && bytes.IndexByte(raw, ':') > 0 && resemblesTime(string(raw))
 	}
+	if raw[0] != '1' {
+		return false
+	}
 	whole, _, _ := bytes.Cut(raw, []byte("."))
-	return raw[0] == '1' && (len(whole) == 10 || len(whole) == 13)
+	return len(whole) == 10 || len(whole) == 13
 }
 
-// unwrap returns the message in an element of a list of messages. ChatGPT wraps each message in a node of a tree of replies.
+// unwrap returns the message in an element of a list of messages. An element that is not a message stands for its only member that is.
 func (s *shapes) unwrap(n int32) int32 {
-	inner := s.member(n, "message")
-	if inner >= 0 && (s.kind(inner) == 'n' || s.traitsOf(inner).has(timeKey)) && !s.traitsOf(n).has(timeKey|speakerKey) {
-		return inner
+	message := n
+	for member := range s.children(n) {
+		if !s.isWrappedMessage(member) {
+			continue
+		}
+		if string(s.key(member)) == "message" {
+			message = member
+			break
+		}
+		if message != n {
+			return n
+		}
+		message = member
 	}
-	return n
+	if message == n {
+		return n
+	}
+	if own := s.traitsOf(n); own.has(timeKey|speakerKey) || own.isTurn() {
+		return n
+	}
+	return message
+}
+
+func (s *shapes) isWrappedMessage(member int32) bool {
+	if kind := s.kind(member); kind != '{' && kind != 'n' {
+		return false
+	}
+	own := s.traitsOf(member)
+	if string(s.key(member)) == "message" {
+		return s.kind(member) == 'n' || own.has(timeKey) // the root of a tree of replies has no message
+	}
+	isHalfOfTurn := s.keyTraits(member).has(questionKey | userKey)
+	return own.has(timeKey) && own.isReply() && !isHalfOfTurn
 }
 
 // isList reports whether n is an array, or an object that maps IDs to objects or arrays.
@@ -154,7 +185,7 @@ type content struct {
 // chat that stores its messages twice yields them once.
 func (s *shapes) find(n int32) content {
 	c, ok := s.found[n]
-	if !ok && s.hasChildren(n) {
+	if !ok && s.hasChildren(n) && !s.isDeep(n) {
 		c = s.search(n)
 		s.found[n] = c
 	}
@@ -183,7 +214,10 @@ func (s *shapes) search(n int32) (best content) {
 	// A turn or a message may carry a list too, such as the history in its prompt. The keys "user" and "bot" alone do not make a turn,
 	// because they may name the participants of a chat.
 	own := s.traitsOf(n)
-	if own.isTurn() && own.has(questionKey|answerKey) || own.isMessage() && best.confidence != certain {
+	isTurn := own.isTurn() && own.has(questionKey|answerKey)
+	isMessage := own.isMessage() && best.confidence != certain
+	isAnswered := own.isMessage() && s.replies(n) == best.list
+	if isTurn || isMessage || isAnswered {
 		return content{}
 	}
 	return best
@@ -243,7 +277,7 @@ func (s *shapes) wrapped(n int32) int32 {
 	if s.isList(n) && s.some(n, func(element int32) bool { return s.kind(element) == '{' }) {
 		return n
 	}
-	if s.kind(n) != '{' {
+	if s.kind(n) != '{' || s.isDeep(n) {
 		return -1
 	}
 	timed := s.traitsOf(n).has(timeKey)

@@ -8,7 +8,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 )
 
-// maxDepth is the nesting depth from which a JSON value is treated as text.
+// maxDepth is the nesting depth from which a JSON value is not searched for chats. Only replies are read at any depth.
 const maxDepth = 24
 
 // maxValues limits the number of values in a row or chat, because a value takes up to twelve times more memory in a tree than in text.
@@ -43,15 +43,15 @@ func (t *tree) reset(text []byte) {
 }
 
 // parse adds the next value in the text. If the text is cut off or invalid, the tree keeps everything before the error.
-func (t *tree) parse() error { return t.parseValue(node{}, 0) }
+func (t *tree) parse() error { return t.parseValue(node{}) }
 
-func (t *tree) parseValue(n node, depth int) error {
+func (t *tree) parseValue(n node) error {
 	if len(t.nodes) == maxValues {
 		return errTooManyValues
 	}
 	d := &t.decoder
 	kind := d.PeekKind()
-	if kind != '{' && kind != '[' || depth == maxDepth {
+	if kind != '{' && kind != '[' {
 		value, err := d.ReadValue()
 		if err == nil {
 			n.start, n.end = t.span(len(value))
@@ -77,7 +77,7 @@ func (t *tree) parseValue(n node, depth int) error {
 			}
 			child.keyStart, child.keyEnd = t.span(len(key))
 		}
-		err = t.parseValue(child, depth+1)
+		err = t.parseValue(child)
 	}
 	_, t.nodes[at].end = t.span(0)
 	t.nodes[at].after = t.size()
@@ -99,6 +99,17 @@ func (t *tree) raw(n int32) []byte { return t.text[t.nodes[n].start:t.nodes[n].e
 
 // hasChildren reports whether n is an object or array with content.
 func (t *tree) hasChildren(n int32) bool { return t.nodes[n].after > n+1 }
+
+// isDeep reports whether n has at least maxDepth ancestors.
+func (t *tree) isDeep(n int32) bool {
+	for range maxDepth {
+		if n == 0 {
+			return false
+		}
+		n = t.nodes[n].parent
+	}
+	return true
+}
 
 // children returns the members of an object or the elements of an array.
 func (t *tree) children(n int32) iter.Seq[int32] {

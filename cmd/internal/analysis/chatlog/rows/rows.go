@@ -9,6 +9,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"unicode/utf8"
 
 	"golang.org/x/text/encoding/charmap"
@@ -36,6 +37,11 @@ const (
 	skipEmptyChat      = "chat without messages"
 )
 
+// IsLoss reports whether the rows that a Reader skips for the given reason may have been messages.
+func IsLoss(reason string) bool {
+	return slices.Contains([]string{skipExtraCells, skipBrokenQuotes, skipNotObject, skipInvalidJSON, skipNoList}, reason)
+}
+
 // Row is one row of a table.
 type Row struct {
 	Line int // line on which the row starts, counted from 1
@@ -59,6 +65,8 @@ type table struct {
 	hasHeader bool
 	nested    bool
 	skipped   map[string]int
+
+	nestedReplies, undatedReplies int
 }
 
 // NewReader detects the layout of in, which must already be decompressed and converted from UTF-16. Text that is not valid UTF-8 is
@@ -117,6 +125,9 @@ func (r *Reader) Skipped() map[string]int { return r.skipped }
 // Nested reports whether the rows are messages nested in chats. If so, the keys of the enclosing objects are columns with the prefix
 // "chat.", and the column "chat.#" is the number of the chat in the file.
 func (r *Reader) Nested() bool { return r.nested }
+
+// Replies returns the number of rows so far that were nested in another message, and how many of them took their time from it.
+func (r *Reader) Replies() (all, undated int) { return r.nestedReplies, r.undatedReplies }
 
 func tooLargeError(what string, line int) error {
 	return fmt.Errorf("line %d: the %s is larger than the limit of %d MiB", line, what, MaxRowBytes>>20)

@@ -22,6 +22,7 @@ const (
 	messagesKey        // names a list of messages
 	listKey            // names the results in an API response
 	detailKey          // names details of a message or chat, which are never the messages of a chat
+	repliesKey         // names the replies to a message
 )
 
 // vocabulary has the traits of keys, in lower case and without punctuation.
@@ -40,7 +41,8 @@ var vocabulary = func() map[string]traits {
 		chatIDKey:   "chatid conversationid sessionid threadid dialogid dialogueid",
 		messagesKey: "messages msgs events turns dialog dialogue conversation transcript history chathistory utterances logs log " +
 			"mapping conversationparts chatmessages activities exchanges interactions",
-		listKey: "data items results result rows records value values hits entries documents objects list payload",
+		repliesKey: "children replies responses answers followups thread threadreplies childmessages",
+		listKey:    "data items results result rows records value values hits entries documents objects list payload",
 		detailKey: "input inputs output outputs request response toolcalls tools functioncalls attachments files citations sources " +
 			"references observations scores spans tags labels participants members users contacts teammates admins metadata " +
 			"feedback feedbacks reactions interpretations intents entities slots errors links",
