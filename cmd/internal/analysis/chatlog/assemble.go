@@ -3,6 +3,7 @@ package chatlog
 import (
 	"cmp"
 	"slices"
+	"strconv"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/spool"
@@ -12,8 +13,8 @@ import (
 // maxChatRows limits the rows of one chat that are held in memory. A longer chat is assembled in parts.
 const maxChatRows = 50_000
 
-// surveyGap separates the chats of a user in a table without chat IDs, each of which can have a CSAT score.
-const surveyGap = int64(30 * time.Minute)
+// visitGap separates the chats in a table without chat IDs.
+const visitGap = int64(30 * time.Minute)
 
 // An assembler receives the rows grouped by chat and sorted by time, and adds the messages of each chat to a Log.
 type assembler struct {
@@ -23,26 +24,39 @@ type assembler struct {
 	reversed     bool
 	usePositions bool
 	hasUsers     bool
+	lacksIDs     bool
+	direction    int // see orderDetector.direction
 
 	key      int64
 	rows     []entry
 	messages []entry
 	record   []byte
 
-	chats, answeredChats, botOnlyChats int
-	swappedChats                       int // chats that end with an answer followed by its question
-	hasOperators                       bool
-	answers, timedAnswers              int
+	visits int64 // number of chats so far, if only pauses separate them
+	lastAt int64
+
+	stats                               chatStats
+	answers, timedAnswers, earlyAnswers int
 }
 
 func (a *assembler) add(key spool.Key, record []byte) error {
+	e := entry{serial: key[2]}
+	e.decode(record)
+	if a.lacksIDs {
+		if a.visits == 0 || e.at-a.lastAt >= visitGap {
+			a.visits++
+		}
+		a.lastAt = e.at
+		e.chat = "visit:" + strconv.FormatInt(a.visits, 10)
+		key[0] = a.visits
+	}
 	if key[0] != a.key || len(a.rows) == maxChatRows {
 		if err := a.flush(); err != nil {
 			return err
 		}
 	}
-	a.key, a.rows = key[0], append(a.rows, entry{})
-	a.rows[len(a.rows)-1].decode(record)
+	a.key = key[0]
+	a.rows = append(a.rows, e)
 	return nil
 }
 
@@ -84,30 +98,10 @@ func lengthOfChat(rows []entry) int {
 // the chat.
 func lengthOfVisit(chat []entry) int {
 	n := 1
-	for n < len(chat) && (!chat[n].is(userIsChat) || chat[n].at-chat[n-1].at < surveyGap) {
+	for n < len(chat) && (!chat[n].is(userIsChat) || chat[n].at-chat[n-1].at < visitGap) {
 		n++
 	}
 	return n
-}
-
-// orderTies puts the rows with equal times into the order of the conversation.
-func (a *assembler) orderTies(rows []entry) {
-	for len(rows) > 0 {
-		n, positioned := 1, a.usePositions && rows[0].is(hasPosition)
-		for ; n < len(rows) && rows[n].at == rows[0].at; n++ {
-			positioned = positioned && rows[n].is(hasPosition)
-		}
-		if a.reversed {
-			slices.Reverse(rows[:n])
-		}
-		if positioned && n > 1 {
-			// If a question and its answer share the number of their turn, the question comes first.
-			slices.SortStableFunc(rows[:n], func(x, y entry) int {
-				return cmp.Or(cmp.Compare(x.position, y.position), cmp.Compare(x.role, y.role))
-			})
-		}
-		rows = rows[n:]
-	}
 }
 
 // inherit fills an empty field from the previous row that has a value, else from the first such row, else with the default.
@@ -130,6 +124,7 @@ func inherit(rows []entry, field func(*entry) *string, value string) {
 // assemble adds the messages of one chat to the log.
 func (a *assembler) assemble(rows []entry) error {
 	rows = a.dropDuplicates(spreadSegments(rows))
+	a.restoreEarlyAnswers(rows)
 	a.toMessages(rows)
 	if len(a.messages) == 0 {
 		return nil
@@ -141,7 +136,7 @@ func (a *assembler) assemble(rows []entry) error {
 	inherit(a.messages, func(e *entry) *string { return &e.user }, anonymous)
 	a.placeHandovers()
 	a.applyDelays()
-	a.count()
+	a.stats.add(a.messages, a.pairs)
 	for i := range a.messages {
 		m := &a.messages[i]
 		a.record = m.appendTo(a.record[:0])
@@ -195,7 +190,7 @@ func (a *assembler) toMessages(rows []entry) {
 	}
 	for i := range rows {
 		row := &rows[i]
-		if i > 0 && row.is(userIsChat) && row.at-rows[i-1].at >= surveyGap {
+		if i > 0 && row.is(userIsChat) && row.at-rows[i-1].at >= visitGap {
 			vote()
 		}
 		score, topic = cmp.Or(row.score, score), cmp.Or(row.topic, topic)
@@ -297,28 +292,5 @@ func (a *assembler) applyDelays() {
 			}
 			question = nil
 		}
-	}
-}
-
-// count updates the statistics from which implausible results are detected.
-func (a *assembler) count() {
-	questions, n := 0, len(a.messages)
-	for i := range a.messages {
-		if a.messages[i].role == roleUser {
-			questions++
-		}
-		a.hasOperators = a.hasOperators || a.messages[i].role == roleOperator
-	}
-	if questions == 0 {
-		a.botOnlyChats++
-		return
-	}
-	if a.chats++; questions == n {
-		return
-	}
-	a.answeredChats++
-	last, before := &a.messages[n-1], &a.messages[n-2]
-	if !a.pairs && last.role == roleUser && before.role != roleUser && before.at == last.at && 2*questions <= n {
-		a.swappedChats++
 	}
 }

@@ -15,7 +15,7 @@ func namesBot(value string) bool {
 // replies returns the rows of the sample that the roles attribute to somebody other than the user.
 func (l *layout) replies(t *roleTable) []rows.Row {
 	return slices.DeleteFunc(slices.Clone(l.sample), func(row rows.Row) bool {
-		r := t.roleOf(t.column.cell(row))
+		r := t.roleIn(row)
 		return r == roleUser || r == roleSkip
 	})
 }

@@ -33,15 +33,6 @@ func looksLikeSentence(v string) bool {
 	return spaces >= 3 || strings.ContainsAny(v, "?!\n") || spaces > 0 && strings.HasSuffix(v, ".")
 }
 
-// isToolTraffic reports whether a cell is a JSON list of content blocks that holds a tool's result, or tool calls and no text.
-func isToolTraffic(cell string) bool {
-	if !strings.HasPrefix(cell, "[") {
-		return false
-	}
-	return strings.Contains(cell, `"tool_use_id"`) ||
-		(strings.Contains(cell, `"tool_use"`) || strings.Contains(cell, `"tool-call"`)) && !strings.Contains(cell, `"text"`)
-}
-
 var booleans = words(map[bool]string{true: "true t yes y 1 1.0 wahr vrai", false: "false f no n 0 0.0 falsch faux"})
 
 func parseBool(cell string) (value, ok bool) {
@@ -175,34 +166,6 @@ func dotsGroupThousands(values []string, unit time.Duration, semicolons bool) bo
 	}
 	mixed := slices.ContainsFunc(values, func(v string) bool { return !strings.Contains(v, ".") && v != "0" && isNumber(v) })
 	return dotted > 0 && (mixed || semicolons && 2*short > dotted)
-}
-
-// A kind is what a column such as "part_type" says about the content of a row.
-type kind uint8
-
-const (
-	kindUnknown kind = iota
-	kindText
-	kindButton
-	kindVoice
-	kindMedia
-	kindInternal // never shown to the user, even if the row has text
-)
-
-var kinds = words(map[kind]string{
-	kindText:   "text comment message markdown speak incoming outgoing",
-	kindButton: "button choice quickreply postback intent",
-	kindVoice:  "voice audio",
-	kindMedia:  "image file video attachment document sticker location card cardv2 carousel visual",
-	kindInternal: "note noteandreopen privatenote activity typing launch visit sessionreset debug log block flow path goto end noreply " +
-		"toolcall tooluse toolresult functioncall reasoning thinking",
-})
-
-func parseKind(cell string) kind {
-	if strings.HasPrefix(cell, "path-") { // a button in Voiceflow
-		return kindButton
-	}
-	return kinds[fold(cell)]
 }
 
 // isFallbackIntent reports whether the name of an intent or action says that the bot did not understand.

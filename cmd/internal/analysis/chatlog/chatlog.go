@@ -7,6 +7,9 @@
 //     the times, the roles, and the scales of the ratings.
 //  2. The converter interprets the entries, drops those that are not messages, and sorts the others by chat.
 //  3. The assembler orders and completes the messages of one chat at a time, and sorts them by time.
+//
+// Recognition can guess wrong, so Read finally checks whether the chats make sense, and warns if they do not. The rules for particular
+// products are in package exports.
 package chatlog
 
 import (
@@ -43,6 +46,12 @@ func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	defer func() { _ = s.entries.Close() }()
 	if err := scanAll(ctx, r, s); err != nil {
 		return nil, err
+	}
+	replies, undated := r.Replies()
+	l.tolerant = l.tolerant || replies > 0
+	if undated > 0 {
+		l.warn("%d of %d nested replies have no time. They get the time of the message that they answer, and count as immediate.",
+			undated, replies)
 	}
 	log := &Log{Summary: Summary{Format: r.Format(), Rows: s.rows, Skipped: map[string]int{}}}
 	for reason, n := range r.Skipped() {
@@ -96,8 +105,9 @@ func fill(ctx context.Context, log *Log, s *scanner, o Options) error {
 		log.csatScale = c.csat.points
 	}
 	a := &assembler{
-		log: log, options: o, pairs: s.allRoles == nil, hasUsers: s.filled[colUser],
-		reversed: c.order.reversed(s.nested), usePositions: c.order.positionsAgree(s.column(colPosition) == nil),
+		log: log, options: o, pairs: s.allRoles == nil, hasUsers: s.filled[colUser], lacksIDs: s.lacksIDs(),
+		direction: c.order.direction(s.nested),
+		reversed:  c.order.reversed(s.nested), usePositions: c.order.positionsAgree(s.column(colPosition) == nil),
 	}
 	if err := c.byChat.Each(func(key spool.Key, record []byte) error { return cmp.Or(ctx.Err(), a.add(key, record)) }); err != nil {
 		return err
@@ -105,7 +115,7 @@ func fill(ctx context.Context, log *Log, s *scanner, o Options) error {
 	if err := a.flush(); err != nil {
 		return err
 	}
-	if err := checkPlausible(c, a); err != nil {
+	if err := checkResult(c, &a.stats); err != nil {
 		return err
 	}
 	describe(c, a)

@@ -7,22 +7,6 @@ import (
 	"strings"
 )
 
-// checkPlausible refuses a result that can only come from a wrong column or role.
-func checkPlausible(c *converter, a *assembler) error {
-	switch {
-	case a.log.Len() == 0:
-		return c.refuse("no row of the table is a message%s", describeSkipped(c.summary.Skipped))
-	case a.pairs:
-	case a.chats == 0:
-		return c.refuse("no message in the table is from a user; add --role VALUE=user for a value of column %s, or --column role=NAME",
-			display(c.column(colRole).name))
-	case a.answeredChats == 0 && a.botOnlyChats > 0 && a.chats+a.botOnlyChats > 2:
-		return c.refuse("no value of column %s occurs in both a question and an answer, so it does not identify the chat; "+
-			"add --column chat=NAME", display(cmp.Or(c.column(colChat), c.column(colUser)).name))
-	}
-	return nil
-}
-
 func describeSkipped(skipped map[string]int) string {
 	var parts []string
 	for _, reason := range slices.Sorted(maps.Keys(skipped)) {
@@ -50,13 +34,36 @@ func describe(c *converter, a *assembler) {
 	}
 	if c.allRoles != nil {
 		for _, v := range c.allRoles.values {
-			if v.value != "" { // every value is a known role or was named in a flag
+			isEmpty := v.value == "" && v.role == roleSkip
+			if v.role != roleUnknown && !isEmpty { // an unknown value could be message text
 				s.Roles = append(s.Roles, Role{Value: v.value, Role: v.role.String(), Rows: v.rows})
 			}
 		}
 	}
+	s.Export = c.export.Name
+	s.Kinds = c.describeKinds()
+	s.Unused = publicNames(c.unusedColumns())
 	addWarnings(c, a)
 	s.Warnings = append(c.times.Warnings(), c.warnings...)
+}
+
+// describeKinds lists the kinds of each column. The values that must not be shown are added up under anyOther.
+func (s *scanner) describeKinds() []Kind {
+	var list []Kind
+	for _, c := range s.kinds {
+		others := c.otherRows
+		for _, v := range c.values {
+			if c.quotable(v) {
+				list = append(list, Kind{Column: c.name, Value: v.value, Rows: v.rows, Skipped: s.skippedKinds[v.number]})
+			} else {
+				others += v.rows
+			}
+		}
+		if others > 0 {
+			list = append(list, Kind{Column: c.name, Value: anyOther, Rows: others})
+		}
+	}
+	return list
 }
 
 func (l *layout) nameOf(m meaning) string {
@@ -112,15 +119,21 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 }
 
 func addWarnings(c *converter, a *assembler) {
-	if !c.filled[colChat] && !c.filled[colUser] {
+	switch {
+	case c.lacksIDs():
+		c.warn("No column identifies the chat or the user, so a pause of 30 minutes starts a new chat, and simultaneous chats count as one. " +
+			"If there is such a column, add --column chat=NAME.")
+	case c.summary.RowsAreChats:
 		c.warn("No column identifies the chat or the user, so each row counts as one chat. " +
 			"If there is such a column, add --column chat=NAME.")
 	}
-	if a.swappedChats >= min(2, a.chats) && 10*a.swappedChats >= a.chats && a.swappedChats > 0 {
-		c.warn("In %d of %d chats, the last answer precedes its question at the same timestamp, so the question counts as unanswered. "+
-			"Export the rows in the order of the conversation, or add --column position=NAME.", a.swappedChats, a.chats)
+	c.warnAboutUnusedOutcomes()
+	c.warnAboutUnusedSkips()
+	if exceeds(a.earlyAnswers, a.answers, maxLostShare) && a.timedAnswers > 0 {
+		c.warn("%d of %d answers are dated just before their questions and count as immediate, so the response times are too short. "+
+			"If another column has exact times, add --column time=NAME.", a.earlyAnswers, a.answers)
 	}
-	if c.filled[colHandover] && !a.hasOperators {
+	if c.filled[colHandover] && a.stats.messages[roleOperator] == 0 {
 		c.warn("Column %s marks handovers, but the table has no messages from human agents, so it cannot show whether they answered.",
 			display(c.column(colHandover).name))
 	}
@@ -133,9 +146,6 @@ func addWarnings(c *converter, a *assembler) {
 	}
 	if missing := a.answers - a.timedAnswers; a.pairs && c.summary.HasResponseTimes && missing > 0 {
 		c.warn("%d of %d answers have no response time, and count as immediate.", missing, a.answers)
-	}
-	if n := c.summary.Skipped["no chat ID"]; 20*n > c.messageRows {
-		c.warn("%d of %d messages have no chat ID and are not counted.", n, c.messageRows)
 	}
 	for m := range numMeanings {
 		if n := c.unreadable[m]; n > 0 {

@@ -9,18 +9,20 @@ import (
 // An entry is what is kept of a row, and later of a message. It never contains message text.
 type entry struct {
 	line     int64
+	serial   int64 // rises in the order of the file; it is part of the sort key, and is not encoded
 	at       int64 // Unix nanoseconds
 	delay    int64 // response time in nanoseconds, if hasDelay is set
 	position int64 // if hasPosition is set
 	id       int64 // hash of the message ID, or zero
 
-	flags     flags
-	roleValue uint8 // index into roleTable.values
-	role      role
-	input     event.Input
-	rating    event.Rating
-	score     uint8
-	marks     [maxScoreColumns]mark
+	flags       flags
+	roleValue   uint8 // index into roleTable.values
+	unknownKind uint8 // the kindValue.number of a kind that the reader does not know, or 0
+	role        role
+	input       event.Input
+	rating      event.Rating
+	score       uint8
+	marks       [maxScoreColumns]mark
 
 	chat, user, bot, channel, topic string
 	segment                         string
@@ -45,6 +47,7 @@ const (
 	isManual    // a column other than the role shows that a human agent wrote the row
 	isHandover  // a row: the chat was handed over; a message: the request follows it
 	onlySegment // the row is not a message, and is kept only to give its chat a segment
+	hasToolCall
 )
 
 func (e *entry) is(f flags) bool { return e.flags&f != 0 }
@@ -69,7 +72,7 @@ func (e *entry) texts() [7]*string {
 // appendTo encodes e for a temporary file. No text of an entry is longer than 255 bytes.
 func (e *entry) appendTo(b []byte) []byte {
 	b = binary.LittleEndian.AppendUint16(b, uint16(e.flags))
-	b = append(b, e.roleValue, byte(e.role), byte(e.input), byte(e.rating), e.score)
+	b = append(b, e.roleValue, byte(e.role), byte(e.input), byte(e.rating), e.score, e.unknownKind)
 	for _, m := range e.marks {
 		b = append(b, byte(m))
 	}
@@ -86,8 +89,13 @@ func (e *entry) appendTo(b []byte) []byte {
 // decode reverses appendTo. The entry does not share memory with b.
 func (e *entry) decode(b []byte) {
 	e.flags = flags(binary.LittleEndian.Uint16(b))
-	e.roleValue, e.role, e.input, e.rating, e.score = b[2], role(b[3]), event.Input(b[4]), event.Rating(b[5]), b[6]
-	b = b[7:]
+	e.roleValue = b[2]
+	e.role = role(b[3])
+	e.input = event.Input(b[4])
+	e.rating = event.Rating(b[5])
+	e.score = b[6]
+	e.unknownKind = b[7]
+	b = b[8:]
 	for i := range e.marks {
 		e.marks[i] = mark(b[i])
 	}

@@ -4,10 +4,10 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"strconv"
 	"strings"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/exports"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/rows"
 )
 
@@ -23,6 +23,8 @@ type layout struct {
 	of           [numMeanings][]*column
 	given        [numMeanings]bool // the meaning was set or turned off by an option
 	media        []*column         // attachments and buttons
+	toolCalls    []*column
+	kinds        []*kindColumn
 	scores       []*scoreColumn
 	unit         time.Duration // of the response time; zero if only the cells state it
 	groupingDots bool          // a dot in a response time separates thousands
@@ -30,8 +32,13 @@ type layout struct {
 	// parents holds the JSON keys, such as "input", all of whose nested keys belong to the text, question or answer.
 	parents    [numMeanings]string
 	givenRoles map[string]role
-	roles      *roleTable // of the sample; nil if each row is a question with its answer
+	roles      *roleTable     // of the sample; nil if each row is a question with its answer
+	export     exports.Export // the zero value unless the columns identify a known export
 	warnings   []string
+
+	// tolerant turns the refusals about roles and times into warnings. It is set for the tables with nested replies or with the roles of
+	// recipients, because version 0.5.0 read other rows or columns of them, and a table that it accepted must never be refused.
+	tolerant bool
 }
 
 // newLayout applies the options and recognizes the remaining columns.
@@ -57,12 +64,14 @@ func newLayout(r *rows.Reader, sample []rows.Row, o Options) (*layout, error) {
 			return nil, err
 		}
 	}
-	for _, step := range []func() error{l.findAuthors, l.findTimes, l.findChat, l.findUser, l.findHumanAgents, l.findResponseTime} {
+	steps := []func() error{l.findExport, l.findAuthors, l.findTimes, l.findChat, l.findUser, l.findHumanAgents, l.findResponseTime}
+	for _, step := range steps {
 		if err := step(); err != nil {
 			return nil, err
 		}
 	}
 	l.findOptional(l.columns)
+	l.warnAboutTies(o)
 	return l, nil
 }
 
@@ -70,6 +79,11 @@ func (l *layout) column(m meaning) *column { return first(l.of[m]) }
 
 func (l *layout) warn(format string, args ...any) {
 	l.warnings = append(l.warnings, fmt.Sprintf(format, args...))
+}
+
+// lacksIDs reports whether only the times can tell which messages belong to the same chat.
+func (l *layout) lacksIDs() bool {
+	return l.roles != nil && l.column(colChat) == nil && l.column(colUser) == nil
 }
 
 // open reports whether a column may still be recognized for m.
@@ -112,7 +126,7 @@ func (l *layout) assign(m meaning, name string) error {
 func (l *layout) lookUp(name string) *column {
 	for _, matches := range []func(*column) bool{
 		func(c *column) bool { return c.name == name },
-		func(c *column) bool { return strconv.Itoa(c.index+1) == name },
+		func(c *column) bool { return c.number() == name },
 		func(c *column) bool { return roleKey(c.name) == roleKey(name) },
 		func(c *column) bool { return c.outer && c.keys[0] == roleKey(name) },
 	} {
@@ -159,7 +173,7 @@ func (l *layout) grow(names []string) {
 				l.use(m, c)
 			}
 		}
-		if l.open(colUser) && userNames.has(c) {
+		if l.open(colUser) && userNames.has(c) && !l.lacksIDs() {
 			l.use(colUser, c)
 		}
 		if unit, ok := responseTimeUnit(c); ok && unit != 0 && l.open(colResponseTime) {

@@ -17,6 +17,20 @@ func fold(s string) string {
 	}, narrow(s))
 }
 
+// splitWords returns the words of a name such as "replyTo.user_id" in lower case.
+func splitWords(name string) []string {
+	var spaced strings.Builder
+	afterLower := false
+	for _, r := range name {
+		if afterLower && unicode.IsUpper(r) {
+			spaced.WriteByte(' ')
+		}
+		afterLower = unicode.IsLower(r)
+		spaced.WriteRune(unicode.ToLower(r))
+	}
+	return strings.FieldsFunc(spaced.String(), func(r rune) bool { return !unicode.IsLetter(r) })
+}
+
 // narrow replaces the full-width letters, digits and punctuation of East Asian text with their ASCII forms.
 func narrow(s string) string {
 	if strings.IndexByte(s, 0xef) < 0 { // the first byte of every full-width form
@@ -97,9 +111,10 @@ var (
 	timeNames = ranked(
 		"requesttimestamp requesttime requestedat questiontime questiontimestamp askedat messagetime messagetimestamp sentat senttime",
 		"timestamp timestamputc createdat createdon createddate createdtime createtime creationtime creationdate datecreated created "+
-			"datetime eventtime unixtime ts",
+			"createat datetime eventtime unixtime ts",
 		"time date starttime startedat startdatetime start insertedat loggedat receivedat =at =when")
-	lateTimeNames   = ranked("updatedat updatedon updateddate updatetime modifiedat lastmodified endtime endedat end responsetimestamp")
+	lateTimeNames = ranked("updatedat updateat updatedon updateddate updatetime modifiedat lastmodified endtime endedat end " +
+		"responsetimestamp")
 	answerTimeNames = ranked("responsetimestamp answertimestamp replytimestamp answeredat respondedat repliedat responseat " +
 		"=responsetime =answertime =replytime =endtime")
 
@@ -121,13 +136,22 @@ var (
 	textNames = ranked("text content body message messagetext messagebody messagecontent msg utterance =output =parts contentparts " +
 		"payload")
 	mediaNames = ranked("attachment attachments attachmenturl files fileuploads fileurl image images imageurl media mediaurl audiourl " +
-		"videourl buttons quickreplies cards datacustom")
+		"videourl buttons quickreplies cards datacustom =photo =photos =videos =gifs =audiofiles =sticker")
+	mediaObjectNames = ranked("attachment sticker image photo share")
+	toolCallNames    = ranked("toolcalls toolcall functioncall toolinvocations toolname")
+
+	kindNames = ranked("=type =kind =subtype =event =visibility =contentcontenttype " +
+		compounds("=message =msg =event =activity =content =entry =item =record =row =log =part =data =payload =interaction =action", "type kind"))
+	hiddenNames = ranked("=hidden =ishidden metadatahidden metahidden metadataishidden isvisuallyhiddenfromconversation hiddenfromuser " +
+		"=ismeta =issystem")
+	visibleNames  = ranked("=visible =isvisible metadatavisible visibletouser isvisibletouser uservisible")
+	internalNames = ranked("=internal =isinternal")
 
 	questionNames = ranked(
 		compounds("user human customer visitor", "message msg question input query prompt text utterance request")+
 			"=question questiontext inputtranscript requesttext requestinputtext queryinputtexttext querytext "+
 			"=frage =pregunta =pergunta =domanda =vraag =вопрос =質問 =问题 =질문",
-		"=query =inputtext =inputmessage =utterance utterancetext =requestinput", "=prompt", "=input", "=request", "=message =text")
+		"=query =inputtext =inputmessage =utterance utterancetext =requestinput", "=prompt", "=input", "=request", "=message =text", "=messagetext")
 	answerNames = ranked(
 		compounds("bot chatbot assistant ai llm gpt model", "response reply answer message msg output text")+
 			compounds("generated final system", "response reply answer")+

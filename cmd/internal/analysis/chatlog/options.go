@@ -13,7 +13,7 @@ import (
 type Options struct {
 	// Columns maps a meaning, such as "chat", to the name or number of a column. An empty name turns the meaning off.
 	Columns map[string]string
-	// Roles maps a value of the role column to "user", "bot", "operator" or "skip".
+	// Roles maps a value of the role column, or a kind of row, to "user", "bot", "operator" or "skip".
 	Roles map[string]string
 
 	DateOrder times.Order    // order of day and month, if the dates do not reveal it
@@ -87,13 +87,14 @@ const (
 	colOperator
 	colRecipient
 	colHandover
+	colHidden
 	numMeanings
 )
 
 var meaningNames = [numMeanings]string{
 	"chat", "user", "time", "date", "answer_time", "role", "text", "question", "answer", "bot", "channel", "topic", "segment", "fallback",
 	"intent", "response_time", "rating", "csat", "message_id", "position", "kind", "private", "automated", "operator", "recipient",
-	"handover",
+	"handover", "hidden",
 }
 
 func (m meaning) String() string { return meaningNames[m] }
@@ -120,6 +121,9 @@ const (
 var roleWords = []string{"unknown", "user", "bot", "operator", "skip"}
 
 func (r role) String() string { return roleWords[r] }
+
+// writes reports whether r is the author of a message.
+func (r role) writes() bool { return r != roleUnknown && r != roleSkip }
 
 func parseRole(name string) (role, error) {
 	if i := slices.Index(roleWords, fold(name)); i > 0 {

@@ -1,6 +1,10 @@
 package chatlog
 
-import "cmp"
+import (
+	"cmp"
+	"slices"
+	"time"
+)
 
 // An orderDetector watches the rows in the order of the file, and decides how rows with equal times are ordered.
 type orderDetector struct {
@@ -48,6 +52,8 @@ func (d *orderDetector) observe(chat int64, e *entry) {
 	case last.chat != chat && e.role == roleUser:
 		d.startWithAnswer--
 	case last.chat != chat:
+	case isJustBefore(e.role, e.at, last.role, last.at), isJustBefore(last.role, last.at, e.role, e.at):
+		// The times may be inexact, so they say nothing about the order of the file.
 	case step != 0:
 		d.chat.add(step)
 		if last.hasPosition && e.is(hasPosition) {
@@ -72,7 +78,75 @@ func (d *orderDetector) reversed(nested bool) bool {
 	return d.chat.down > 2*d.chat.up && !stablySorted
 }
 
+// direction returns 1 if the file lists the messages of a chat oldest first, -1 if it lists them newest first, and 0 if it has no order.
+func (d *orderDetector) direction(nested bool) int {
+	const maxExceptions = 0.1
+	switch {
+	case !nested && exceeds(min(d.chat.up, d.chat.down), d.chat.up+d.chat.down, maxExceptions):
+		return 0
+	case d.reversed(nested) || d.chat.down > d.chat.up:
+		return -1
+	}
+	return 1
+}
+
 // positionsAgree reports whether the positions rise with the time. Message IDs may be random, so they need evidence.
 func (d *orderDetector) positionsAgree(areIDs bool) bool {
 	return 20*d.positions.down <= d.positions.up && (!areIDs || d.positions.up > 0)
+}
+
+// orderTies puts the rows with equal times into the order of the conversation.
+func (a *assembler) orderTies(rows []entry) {
+	for len(rows) > 0 {
+		n, positioned := 1, a.usePositions && rows[0].is(hasPosition)
+		for ; n < len(rows) && rows[n].at == rows[0].at; n++ {
+			positioned = positioned && rows[n].is(hasPosition)
+		}
+		if a.reversed {
+			slices.Reverse(rows[:n])
+		}
+		if positioned && n > 1 {
+			// If a question and its answer share the number of their turn, the question comes first.
+			slices.SortStableFunc(rows[:n], func(x, y entry) int {
+				return cmp.Or(cmp.Compare(x.position, y.position), cmp.Compare(x.role, y.role))
+			})
+		}
+		rows = rows[n:]
+	}
+}
+
+// maxEarliness is how much earlier than its question an answer can be dated, because different servers date the two.
+const maxEarliness = int64(time.Second)
+
+// isJustBefore reports whether the first message is an answer that is dated a moment before the second message, which is a question.
+func isJustBefore(first role, firstAt int64, second role, secondAt int64) bool {
+	return first != roleUser && second == roleUser && firstAt < secondAt && secondAt-firstAt <= maxEarliness
+}
+
+// restoreEarlyAnswers moves each answer that is dated a moment before its question back behind that question, where the file lists it.
+func (a *assembler) restoreEarlyAnswers(chat []entry) {
+	if a.direction == 0 {
+		return
+	}
+	for i := 1; i < len(chat); i++ {
+		start := i
+		for start > 0 && a.isEarlyAnswer(&chat[start-1], &chat[i]) {
+			start--
+		}
+		answersEarlierQuestion := start > 0 && chat[start-1].role == roleUser
+		if start == i || answersEarlierQuestion {
+			continue
+		}
+		question := chat[i]
+		for j := i; j > start; j-- {
+			chat[j] = chat[j-1]
+			chat[j].at = question.at
+		}
+		chat[start] = question
+		a.earlyAnswers++
+	}
+}
+
+func (a *assembler) isEarlyAnswer(answer, question *entry) bool {
+	return isJustBefore(answer.role, answer.at, question.role, question.at) && cmp.Compare(answer.serial, question.serial) == a.direction
 }

@@ -21,8 +21,9 @@ func (l *layout) findAuthors() error {
 		l.roles, _ = l.sampleRoles(c)
 	} else {
 		var roles *roleTable
+		var others []*roleTable
 		if !pairGiven && !l.given[colRole] {
-			roles = l.bestRoles()
+			roles, others = l.bestRoles()
 		}
 		// In a table of questions and answers, a column with values such as "user" and "admin" describes the account.
 		if (roles == nil || !roles.has(roleUser) || !roles.has(roleBot)) && l.findPair() {
@@ -33,7 +34,9 @@ func (l *layout) findAuthors() error {
 				"if each row has a question and its answer")
 		}
 		l.roles = roles
-		l.use(colRole, roles.column)
+		l.use(colRole, roles.column, roles.recipient)
+		l.tolerant = roles.recipient != nil
+		l.warnAboutRoleColumn(others)
 	}
 	if l.open(colText) {
 		for _, c := range l.columns {
@@ -46,38 +49,6 @@ func (l *layout) findAuthors() error {
 		}
 	}
 	return nil
-}
-
-// sampleRoles returns the roles that c would give the sample. It reports false if c has too many values to be a role column.
-func (l *layout) sampleRoles(c *column) (*roleTable, bool) {
-	t, ok := newRoleTable(c, l.givenRoles), true
-	for i := 0; i < len(l.sample) && ok; i++ {
-		_, ok = t.add(c.cell(l.sample[i]), l.sample[i].Line)
-	}
-	t.decide()
-	return t, ok
-}
-
-// bestRoles returns the roles of the column whose values best tell who wrote a row, or nil. The name breaks ties.
-func (l *layout) bestRoles() *roleTable {
-	var best *roleTable
-	var bestFitness fitness
-	var bestRank int
-	for _, c := range l.columns {
-		if c.used && c != l.column(colUser) || c.outer || !c.filled() || l.hidesHumanAgents(c) {
-			continue
-		}
-		t, ok := l.sampleRoles(c)
-		f := t.fitness()
-		rank, named := roleNames.rank(c)
-		if !named {
-			rank, ok = 100, ok && f > oneSide && !t.has(roleUnknown)
-		}
-		if ok && (f > unfit || rank <= 2) && (best == nil || f > bestFitness || f == bestFitness && rank < bestRank) {
-			best, bestFitness, bestRank = t, f, rank
-		}
-	}
-	return best
 }
 
 // findPair looks for a question and an answer, and uses them only if it finds both.
@@ -204,15 +175,12 @@ func (l *layout) findChat() error {
 	candidates := chatNames.best(l.columns, func(c *column) bool {
 		return hasIDs(c) && (!l.nested || len(c.values) == len(l.sample))
 	})
-	if l.lookUp("chatflowid") != nil && l.lookUp("chatId") != nil {
-		candidates = []*column{l.lookUp("chatId")} // in Flowise, sessionId identifies the memory of the bot
-	}
 	if c, id := first(candidates), l.lookUp("chat.id"); c != nil && c.outer && strings.HasPrefix(c.keys[0], "session") &&
 		id != nil && id.outer && !equivalent(c, id, l.sample) {
 		candidates = nil // a visit to a website can have several chats
 	}
 	if len(candidates) == 0 && l.nested {
-		for _, name := range []string{"chat.id", "chat.uuid", "chat.sender_id", "chat.#"} {
+		for _, name := range []string{"chat.id", "chat.uuid", "chat.sender_id", rows.ChatNumber} {
 			if c := l.lookUp(name); c != nil && c.outer && len(c.values) == len(l.sample) {
 				candidates = []*column{c}
 				break
@@ -220,7 +188,7 @@ func (l *layout) findChat() error {
 		}
 	}
 	if len(candidates) == 0 && l.roles != nil {
-		candidates = senderIDNames.best(l.columns, l.joinsBothSides) // Rasa
+		candidates = senderIDNames.best(l.columns, l.joinsBothSides)
 	}
 	return l.useUnambiguous(colChat, candidates, l.sample)
 }
@@ -229,7 +197,7 @@ func (l *layout) findChat() error {
 func (l *layout) joinsBothSides(c *column) bool {
 	seen := map[string]role{}
 	for _, row := range l.sample {
-		if r, id := l.roles.roleOf(l.roles.column.cell(row)), c.cell(row); id != "" && (r == roleUser || r == roleBot) {
+		if r, id := l.roles.roleIn(row), c.cell(row); id != "" && (r == roleUser || r == roleBot) {
 			if cmp.Or(seen[id], r) != r {
 				return true
 			}
@@ -239,16 +207,24 @@ func (l *layout) joinsBothSides(c *column) bool {
 	return false
 }
 
-func (l *layout) findUser() error {
-	own := l.sample
-	if l.roles != nil {
-		own = slices.DeleteFunc(slices.Clone(own), func(row rows.Row) bool { return l.roles.roleOf(l.roles.column.cell(row)) != roleUser })
+// userRows returns the rows of the sample in which a user wrote.
+func (l *layout) userRows() []rows.Row {
+	if l.roles == nil {
+		return l.sample
 	}
+	return slices.DeleteFunc(slices.Clone(l.sample), func(row rows.Row) bool { return l.roles.roleIn(row) != roleUser })
+}
+
+func (l *layout) findUser() error {
+	own := l.userRows()
 	if l.open(colUser) {
 		inOwnRows := func(c *column) bool {
 			return slices.ContainsFunc(own, func(row rows.Row) bool { return c.cell(row) != "" })
 		}
-		candidates := userNames.best(l.columns, func(c *column) bool { return hasIDs(c) && inOwnRows(c) })
+		candidates := userNames.best(l.columns, func(c *column) bool {
+			namesBot := l.roles != nil && c.describesRecipient() && !l.joinsBothSides(c)
+			return hasIDs(c) && inOwnRows(c) && !namesBot
+		})
 		if len(candidates) == 0 { // the column may have values after the sample
 			candidates = userNames.best(l.columns, func(c *column) bool { return !c.filled() })
 		}
@@ -258,7 +234,9 @@ func (l *layout) findUser() error {
 				if c.keys[0] == "name" && (l.roles != nil || l.column(colChat) != nil && !c.varies()) {
 					return false
 				}
-				return hasPlainIDs(c) && inOwnRows(c) && !c.mostly(func(v string) bool { return knownRoles[fold(v)] != roleUnknown })
+				isRole := func(v string) bool { return knownRoles[fold(v)] != roleUnknown }
+				hasName := slices.ContainsFunc(own, func(row rows.Row) bool { return c.cell(row) != "" && !isRole(c.cell(row)) })
+				return hasPlainIDs(c) && hasName && !c.mostly(isRole)
 			})
 		}
 		if len(candidates) == 0 && l.roles != nil && l.roles.roleOf(anyOther) == roleUser {
@@ -269,10 +247,27 @@ func (l *layout) findUser() error {
 		}
 	}
 	l.findRecipient()
-	if l.roles != nil && l.column(colChat) == nil && l.column(colUser) == nil {
-		return l.refuse("cannot tell which messages belong to the same chat; add --column chat=NAME or --column user=NAME")
+	if l.column(colUser) == l.column(colRole) && l.column(colChat) == nil && l.column(colRecipient) == nil {
+		l.of[colUser] = nil // as the chat, the author would separate every answer from its question
+	}
+	if l.lacksIDs() && !l.given[colChat] && slices.ContainsFunc(l.columns, l.mayIdentifyChats) {
+		return l.refuse("cannot tell which messages belong to the same chat; add --column chat=NAME or --column user=NAME, " +
+			"or --column chat= to separate the chats by pauses")
 	}
 	return nil
+}
+
+// idWords end the names of columns that hold some kind of ID.
+var idWords = []string{"id", "uuid", "ref", "reference", "key", "no", "nr", "number", "ticket", "case"}
+
+// mayIdentifyChats reports whether c has IDs of unknown meaning that questions share with answers.
+func (l *layout) mayIdentifyChats(c *column) bool {
+	if c.used || !hasPlainIDs(c) || optionalNames[colBot].has(c) {
+		return false
+	}
+	parts := splitWords(c.name)
+	isNamedLikeID := len(parts) == 0 || slices.Contains(idWords, parts[len(parts)-1])
+	return isNamedLikeID && l.joinsBothSides(c)
 }
 
 // useUnambiguous uses the first candidate, provided that the others would group the rows in the same way.
@@ -347,10 +342,15 @@ func (l *layout) findOptional(candidates []*column) {
 			l.addScore(c, colCSAT, false)
 		case ratingNames.has(c) && !c.used && !l.given[colRating]:
 			l.addScore(c, colRating, false)
-		case mediaNames.has(c) && !c.outer:
+		case c.outer:
+		case mediaNames.has(c) || mediaObjectNames.hasParentOf(c):
 			l.media = append(l.media, c)
+		case toolCallNames.has(c) || toolCallNames.hasParentOf(c):
+			l.toolCalls = append(l.toolCalls, c)
 		}
 	}
+	l.findHidden(candidates)
+	l.findKinds(candidates)
 }
 
 // suits reports whether the sampled values of c fit an optional meaning.
@@ -367,7 +367,7 @@ func (l *layout) suits(m meaning, c *column) bool {
 	case colPosition:
 		return !c.outer && c.mostly(isNumber)
 	case colKind:
-		return !c.outer && l.roles != nil && slices.ContainsFunc(c.values, func(v string) bool { return parseKind(v) != kindUnknown })
+		return !c.outer && l.roles != nil && slices.ContainsFunc(c.values, isKnownKind) && !l.excludesEveryRow(c)
 	case colMessageID:
 		return !c.outer && l.identifiesMessages(c)
 	default:

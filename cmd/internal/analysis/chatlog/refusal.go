@@ -16,8 +16,8 @@ func (l *layout) refuse(format string, args ...any) error {
 	}
 	var names []string
 	for _, c := range l.columns[:min(len(l.columns), maxListed)] {
-		if len(c.name) > 80 || strings.ContainsAny(c.name, "?!") { // possibly message text
-			names = append(names, fmt.Sprintf("column %d", c.index+1))
+		if c.nameMayBeText() {
+			names = append(names, "column "+c.number())
 		} else {
 			names = append(names, display(c.name))
 		}
@@ -27,6 +27,12 @@ func (l *layout) refuse(format string, args ...any) error {
 	}
 	return fmt.Errorf("%s\nThe columns are: %s", problem, strings.Join(names, ", "))
 }
+
+// nameMayBeText reports whether the name of c could be a message that was taken for the header.
+func (c *column) nameMayBeText() bool { return len(c.name) > 80 || strings.ContainsAny(c.name, "?!") }
+
+// number returns the number with which the flag --column can select c.
+func (c *column) number() string { return strconv.Itoa(c.index + 1) }
 
 func isPlain(s string) bool {
 	return s != "" && !strings.ContainsFunc(s, func(r rune) bool {

@@ -5,23 +5,20 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/exports"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/rows"
 )
 
 // knownRoles holds the values whose role does not depend on the other values of the column, and "user" and "human", which rarely do.
 var knownRoles = words(map[role]string{
 	roleUser: "user human customer visitor client contact lead guest caller enduser prompter usermessage humanmessage userinput " +
-		"question request incoming inbound in kunde nutzer benutzer cliente usuario utilisateur",
+		"question request incoming inbound in kunde nutzer benutzer cliente usuario utilisateur tobot",
 	roleBot: "bot assistant ai chatbot agentbot aiagent aiassistant virtualagent virtualassistant model gpt chatgpt apimessage " +
-		"assistantmessage aimessage botmessage botresponse answer response outgoing outbound outboundreply outboundapi out assistent asistente",
+		"assistantmessage aimessage botmessage botresponse touser " +
+		"answer response outgoing outbound outboundreply outboundapi out assistent asistente",
 	roleOperator: "operator admin humanagent liveagent staff teammate mitarbeiter conseiller opérateur operador atendente",
-	roleSkip: "system developer systemmessage tool toolmessage toolcall toolresult function functioncall activity note event debug " +
-		"error feedback rating survey csat " +
-		// steps in Chainlit
-		"run llm embedding retrieval rerank " +
-		// events in Rasa
-		"action slot sessionstarted sessionended rewind restart undo export followup pause resume reminder cancelreminder form " +
-		"formvalidation activeloop loopinterrupted resetslots userfeaturization entities actionexecutionrejected stack " +
-		"flowstarted flowinterrupted flowresumed flowcompleted flowcancelled routingsessionended",
+	roleSkip:     notMessages + "developer error survey " + wordsOfExports(func(e exports.Export) string { return e.Steps }),
 })
 
 // directions are the values that cannot distinguish a bot from a human agent.
@@ -47,19 +44,14 @@ func inferRole(c *column, value string, seen map[string]bool) role {
 		}
 		return false
 	}
-	voiceflow := seen["trace"] && !seen["user"]
+	if r := roleInExport(c, key, seen); r != roleUnknown {
+		return r
+	}
+	hasCustomer := seen["contact"] || seen["customer"] || seen["client"]
 	switch {
-	case voiceflow && key == "action":
-		return roleUser
-	case voiceflow && key == "trace":
-		return roleBot
-	case voiceflow && key == "end":
-		return roleSkip
 	case key == "agent" && other(roleBot):
 		return roleOperator
-	case key == "user" && seen["contact"] && (seen["agentbot"] || c.keys[0] == "sendertype"): // Chatwoot
-		return roleOperator
-	case key == "user" && (seen["contact"] || seen["customer"] || seen["client"]) && !other(roleOperator) && !seen["agent"],
+	case key == "user" && hasCustomer && !other(roleOperator) && !seen["agent"],
 		key == "human" && other(roleUser):
 		return roleUnknown // another value stands for the user, so this value may be a human agent
 	}
@@ -72,9 +64,11 @@ const maxRoleValues = 250
 // A roleTable collects the values of the role column. Their roles are decided when all of them are known.
 type roleTable struct {
 	column *column
-	given  map[string]role // by roleKey
-	index  map[string]uint8
-	values []roleValue
+	// recipient has the role of the other side, and may be nil. It is the same as column if no column names the author.
+	recipient *column
+	given     map[string]role // by roleKey
+	index     map[string]uint8
+	values    []roleValue
 }
 
 type roleValue struct {
@@ -84,9 +78,34 @@ type roleValue struct {
 	role      role
 }
 
-func newRoleTable(c *column, given map[string]role) *roleTable {
-	return &roleTable{column: c, given: given, index: map[string]uint8{}}
+func newRoleTable(c, recipient *column, given map[string]role) *roleTable {
+	return &roleTable{column: c, recipient: recipient, given: given, index: map[string]uint8{}}
 }
+
+// These values stand in for a missing role.
+const (
+	toBot  = "to bot"
+	toUser = "to user"
+)
+
+// cell returns the role value of a row. If the row names only its recipient, the value stands for the other side.
+func (t *roleTable) cell(row rows.Row) string {
+	value := t.column.cell(row)
+	if t.recipient == nil || value != "" && t.column != t.recipient {
+		return value
+	}
+	value = t.recipient.cell(row)
+	switch cmp.Or(t.given[roleKey(value)], inferRole(t.recipient, value, nil)) {
+	case roleUser:
+		return toUser
+	case roleBot, roleOperator:
+		return toBot
+	default:
+		return ""
+	}
+}
+
+func (t *roleTable) roleIn(row rows.Row) role { return t.roleOf(t.cell(row)) }
 
 // add counts a value and returns its index in t.values. It fails if the column has too many distinct values.
 func (t *roleTable) add(value string, line int) (index uint8, ok bool) {

@@ -44,6 +44,8 @@ type column struct {
 	keys   []string // the folded name, followed by its endings: "abc", "bc" and "c" for "a.b.c"
 	values []string // the cells that are not empty
 	used   bool
+
+	hasLateValues bool // the column is empty in the sample, but not after it
 }
 
 // maxKeyDepth is the largest number of parts that a known name has.
@@ -81,14 +83,16 @@ func (c *column) cell(row rows.Row) string {
 }
 
 // mostly reports whether more than half of the sampled values pass the test.
-func (c *column) mostly(test func(string) bool) bool {
+func (c *column) mostly(test func(string) bool) bool { return isMost(c.count(test), len(c.values)) }
+
+func (c *column) count(test func(string) bool) int {
 	n := 0
 	for _, v := range c.values {
 		if test(v) {
 			n++
 		}
 	}
-	return 2*n > len(c.values)
+	return n
 }
 
 func (c *column) filled() bool { return len(c.values) > 0 }
@@ -118,6 +122,13 @@ func (v vocabulary) rank(c *column) (rank int, ok bool) {
 func (v vocabulary) has(c *column) bool {
 	_, ok := v.rank(c)
 	return ok
+}
+
+// hasParentOf reports whether c is a key in an object whose name is in v.
+func (v vocabulary) hasParentOf(c *column) bool {
+	parent, _, isNested := strings.Cut(c.name, ".")
+	_, ok := v[fold(parent)]
+	return isNested && ok
 }
 
 // best returns the unused columns that pass the test and share the best rank, the fullest first.

@@ -2,6 +2,7 @@ package chatlog
 
 import (
 	"cmp"
+	"math"
 	"strconv"
 	"strings"
 
@@ -23,21 +24,22 @@ type scanner struct {
 
 	allRoles          *roleTable // nil if each row is a question with its answer
 	times, answerTime *times.Column
-	kinds             memo[kind]
 	fallbackIntents   memo[bool]
 	handovers         memo[bool]
 
 	filled     [numMeanings]bool // a cell had a usable value
 	unreadable [numMeanings]int  // number of cells that were ignored
+
+	skippedKinds [math.MaxUint8 + 1]int // number of skipped rows by kindValue.number
 }
 
 func newScanner(l *layout, o Options) *scanner {
 	s := &scanner{
 		layout: l, times: times.NewColumn(o.Zone, o.DateOrder), answerTime: times.NewColumn(o.Zone, o.DateOrder),
-		kinds: memo[kind]{}, fallbackIntents: memo[bool]{}, handovers: memo[bool]{},
+		fallbackIntents: memo[bool]{}, handovers: memo[bool]{},
 	}
 	if l.roles != nil {
-		s.allRoles = newRoleTable(l.roles.column, l.givenRoles)
+		s.allRoles = newRoleTable(l.roles.column, l.roles.recipient, l.givenRoles)
 	}
 	return s
 }
@@ -47,7 +49,7 @@ func (s *scanner) scan(row rows.Row) error {
 	e := entry{line: int64(row.Line), input: event.InputText}
 	likelyRole := roleUnknown
 	if s.allRoles != nil {
-		value, ok := s.allRoles.column.cell(row), false
+		value, ok := s.allRoles.cell(row), false
 		if e.roleValue, ok = s.allRoles.add(value, row.Line); !ok {
 			return s.refuse("column %s has too many or too long values to say who wrote a message (line %d); add --column role=NAME, "+
 				"or --role '*=user' if the values are the names of users", display(s.allRoles.column.name), row.Line)
@@ -55,10 +57,10 @@ func (s *scanner) scan(row rows.Row) error {
 		likelyRole = s.roles.roleOf(value)
 		s.scanMessage(row, &e)
 	} else {
-		e.set(hasText, anyCell(s.of[colQuestion], row) != "")
-		answer := anyCell(s.of[colAnswer], row)
-		e.set(hasAnswer, answer != "" && answer != "None")
+		s.scanPair(row, &e)
 	}
+	s.scanKinds(row, &e)
+	s.noteLateValues(row)
 	s.scanTimes(row, &e, likelyRole)
 	s.scanNames(row, &e, likelyRole)
 	s.scanDetails(row, &e)
@@ -81,36 +83,6 @@ func anyCell(columns []*column, row rows.Row) string {
 		}
 	}
 	return ""
-}
-
-// scanMessage records whether a row with a role has content, and of which kind.
-func (s *scanner) scanMessage(row rows.Row, e *entry) {
-	text := anyCell(s.of[colText], row)
-	e.set(hasText, text != "" || len(s.of[colText]) == 0)
-	e.set(isInternal, isToolTraffic(text))
-	if !e.is(hasText) {
-		e.input = event.InputOther
-		if anyCell(s.media, row) != "" {
-			e.input, e.flags = event.InputAttachment, e.flags|hasMedia
-		}
-	}
-	cell := s.column(colKind).cell(row)
-	if cell == "" {
-		return
-	}
-	switch s.kinds.get(cell, parseKind) {
-	case kindUnknown:
-		e.flags |= isUnknownKind
-	case kindInternal:
-		e.flags |= isInternal
-	case kindButton:
-		e.input, e.flags = event.InputButton, e.flags&^hasMedia // the buttons that a bot offers belong to its previous message
-	case kindVoice:
-		e.input, e.flags = event.InputVoice, e.flags|hasMedia
-	case kindMedia:
-		e.input, e.flags = event.InputAttachment, e.flags|hasMedia
-	case kindText:
-	}
 }
 
 // mayBeTime keeps the text of a shifted or wrongly chosen cell out of the temporary files.
@@ -168,6 +140,8 @@ func (s *scanner) scanNames(row rows.Row, e *entry, likelyRole role) {
 		e.chat, e.flags = cleanName("user:"+e.user), e.flags|userIsChat // the prefix keeps user 7 apart from chat 7
 	case s.allRoles == nil:
 		e.chat = "row:" + strconv.Itoa(s.rows)
+	case s.lacksIDs():
+		e.chat = "all" // the assembler separates the chats
 	}
 }
 

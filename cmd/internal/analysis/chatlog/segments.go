@@ -45,7 +45,7 @@ func (l *layout) segmentsArePersonal() bool {
 	user, segment := cmp.Or(l.column(colUser), l.column(colChat)), l.column(colSegment)
 	users, segments := map[string]bool{}, map[string]bool{}
 	for _, row := range l.sample {
-		if l.roles != nil && l.roles.roleOf(l.roles.column.cell(row)) != roleUser {
+		if l.roles != nil && l.roles.roleIn(row) != roleUser {
 			continue // the user column may have the ID of the bot or of a human agent
 		}
 		if id, name := user.cell(row), segment.cell(row); id != "" && name != "" {

@@ -11,10 +11,13 @@ import (
 // Summary describes how a table was read. It contains no message text and no IDs of users or chats.
 type Summary struct {
 	Format   string         `json:"format"`
-	Rows     int            `json:"rows"` // including the skipped rows
+	Export   string         `json:"export,omitempty"` // the known export that the columns identify
+	Rows     int            `json:"rows"`             // including the skipped rows
 	Columns  []Column       `json:"columns"`
 	Roles    []Role         `json:"roles,omitempty"`
-	Skipped  map[string]int `json:"skipped,omitempty"` // number of rows by reason
+	Kinds    []Kind         `json:"kinds,omitempty"`
+	Unused   []string       `json:"unused_columns,omitempty"` // columns that have values but no meaning
+	Skipped  map[string]int `json:"skipped,omitempty"`        // number of rows by reason
 	Warnings []string       `json:"warnings,omitempty"`
 
 	// These fields report which facts the table records. Without them, the corresponding KPIs are unknown.
@@ -46,28 +49,70 @@ type Role struct {
 	Rows  int    `json:"rows"`
 }
 
-// Lines returns the format, the columns, the roles and the skipped rows as lines of text. It leaves out the warnings.
+// Kind describes a kind of row, such as a click.
+type Kind struct {
+	Column  string `json:"column"`
+	Value   string `json:"value"` // "*" stands for all values that are not listed
+	Rows    int    `json:"rows"`
+	Skipped int    `json:"skipped"`
+}
+
+// Lines returns what was used and what was not as lines of text. It leaves out the warnings.
 func (s *Summary) Lines() []string {
-	lines := []string{fmt.Sprintf("Read %s of %s.", countRows(s.Rows), s.Format)}
-	var parts []string
-	for _, c := range s.Columns {
-		part := c.Meaning + "=" + display(c.Name)
-		if c.Note != "" {
-			part += " (" + c.Note + ")"
-		}
-		parts = append(parts, part)
+	format := s.Format
+	if s.Export != "" {
+		format += " from " + s.Export
 	}
-	lines = append(lines, "Columns: "+strings.Join(parts, ", "))
-	if parts = nil; len(s.Roles) > 0 {
-		for _, r := range s.Roles {
-			parts = append(parts, fmt.Sprintf("%s=%s (%s)", display(r.Value), r.Role, countRows(r.Rows)))
-		}
-		lines = append(lines, "Roles: "+strings.Join(parts, ", "))
-	}
+	lines := []string{fmt.Sprintf("Read %s of %s.", countRows(s.Rows), format)}
+	lines = appendList(lines, "Columns", s.Columns, Column.describe)
+	lines = appendList(lines, "Unused columns", s.Unused, display)
+	lines = appendList(lines, "Roles", s.Roles, Role.describe)
+	lines = appendList(lines, "Kinds", s.Kinds, Kind.describe)
 	for _, reason := range slices.Sorted(maps.Keys(s.Skipped)) {
 		lines = append(lines, fmt.Sprintf("Skipped %s: %s.", countRows(s.Skipped[reason]), reason))
 	}
 	return lines
+}
+
+// appendList appends a line with a title and the first items, unless there are none.
+func appendList[T any](lines []string, title string, items []T, describe func(T) string) []string {
+	const maxListed = 40
+	if len(items) == 0 {
+		return lines
+	}
+	var parts []string
+	for _, item := range items[:min(len(items), maxListed)] {
+		parts = append(parts, describe(item))
+	}
+	if len(items) > maxListed {
+		parts = append(parts, fmt.Sprintf("and %d more (see check --format=json)", len(items)-maxListed))
+	}
+	return append(lines, title+": "+strings.Join(parts, ", "))
+}
+
+func (c Column) describe() string {
+	if c.Note == "" {
+		return c.Meaning + "=" + display(c.Name)
+	}
+	return fmt.Sprintf("%s=%s (%s)", c.Meaning, display(c.Name), c.Note)
+}
+
+func (r Role) describe() string {
+	return fmt.Sprintf("%s=%s (%s)", display(r.Value), r.Role, countRows(r.Rows))
+}
+
+func (k Kind) describe() string {
+	name := display(k.Column) + "=" + display(k.Value)
+	if k.Value == anyOther {
+		name = "other values of " + display(k.Column)
+	}
+	switch k.Skipped {
+	case 0:
+		return fmt.Sprintf("%s (%s)", name, countRows(k.Rows))
+	case k.Rows:
+		return fmt.Sprintf("%s (%s, skipped)", name, countRows(k.Rows))
+	}
+	return fmt.Sprintf("%s (%s, %d skipped)", name, countRows(k.Rows), k.Skipped)
 }
 
 func countRows(n int) string {

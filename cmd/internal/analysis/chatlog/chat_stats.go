@@ -1,0 +1,107 @@
+package chatlog
+
+import (
+	"math"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+// chatStats describes the shape of the assembled chats, from which a wrongly read table is detected.
+type chatStats struct {
+	chats          int // chats in which a user wrote
+	answeredChats  int // those in which somebody else wrote too
+	openEndedChats int // those without a human agent in which the user wrote last
+	swappedChats   int // those that end with an answer followed by its question
+	sharedChats    int // those in which several users wrote
+	botOnlyChats   int
+
+	messages       [roleSkip]int
+	turns          [roleSkip]int // runs of consecutive messages with the same role
+	emptyQuestions int           // messages of users without any content
+	withToolCall   int           // messages of the bot whose row also has a tool call, and which the bot follows up
+	botAnswers     int           // messages of the bot that directly follow a message of the user
+	lateBotAnswers int           // those that come after a pause that would end a chat
+
+	unknownKinds [math.MaxUint8 + 1]kindStats // by kindValue.number
+}
+
+// kindStats describes the messages of a kind that the reader does not know.
+type kindStats struct {
+	messages int
+	inDialog int // questions that were answered next, and answers that were the whole reply
+}
+
+// add counts the messages of one chat.
+func (s *chatStats) add(chat []entry, pairs bool) {
+	before := s.messages
+	for rest := chat; len(rest) > 0; {
+		n := 1
+		for n < len(rest) && rest[n].role == rest[0].role {
+			n++
+		}
+		s.addTurn(rest[:n], rest[n:])
+		rest = rest[n:]
+	}
+	questions := s.messages[roleUser] - before[roleUser]
+	if questions == 0 {
+		s.botOnlyChats++
+		return
+	}
+	s.chats++
+	if slices.ContainsFunc(chat, func(m entry) bool { return m.user != chat[0].user }) {
+		s.sharedChats++
+	}
+	last := &chat[len(chat)-1]
+	if last.role == roleUser && s.messages[roleOperator] == before[roleOperator] {
+		s.openEndedChats++
+	}
+	if questions == len(chat) {
+		return
+	}
+	s.answeredChats++
+	previous := &chat[len(chat)-2]
+	endsSwapped := last.role == roleUser && previous.role != roleUser && previous.at == last.at
+	if endsSwapped && !pairs && 2*questions <= len(chat) {
+		s.swappedChats++
+	}
+}
+
+// addTurn counts consecutive messages with the same role, given the rest of their chat.
+func (s *chatStats) addTurn(turn, rest []entry) {
+	last := &turn[len(turn)-1]
+	s.turns[last.role]++
+	s.messages[last.role] += len(turn)
+	hasOneKind := true
+	for i := range turn {
+		m := &turn[i]
+		s.unknownKinds[m.unknownKind].messages++
+		hasOneKind = hasOneKind && m.unknownKind == last.unknownKind
+		if m.role == roleUser && m.input == event.InputOther {
+			s.emptyQuestions++
+		}
+		if m.role == roleBot && m.is(hasToolCall) && m != last {
+			s.withToolCall++
+		}
+	}
+	if last.role != roleUser {
+		if hasOneKind {
+			s.unknownKinds[last.unknownKind].inDialog += len(turn)
+		}
+		return
+	}
+	if len(rest) == 0 {
+		return
+	}
+	s.unknownKinds[last.unknownKind].inDialog++
+	if rest[0].role == roleBot {
+		s.botAnswers++
+		if rest[0].at-last.at >= visitGap {
+			s.lateBotAnswers++
+		}
+	}
+}
+
+func (s *chatStats) allMessages() int {
+	return s.messages[roleUser] + s.messages[roleBot] + s.messages[roleOperator]
+}
