@@ -198,13 +198,15 @@ func newChats(d deps) *Module {
 			}
 		},
 		Signals: []Signal{
-			signal("fallbacks", All(Fallbacks)).reveals(AspectFallback),
-			signal("proactive messages", All(ProactiveChats)),
+			chatOutcomes(All(ChatsOutcome)),
+			wholeChats(All(ChatDuration).And(All(ChatUserMessages))),
+			signal("fallbacks", All(Fallbacks)).reveals(AspectFallback).inColumn("fallback", "intent"),
+			signal("proactive messages", All(ProactiveChats)).inferred(),
 			userIDs(ChatsRecontacted),
 			// Many chat logs give a question and its answer the same time, so these durations are all 0.
-			signal("separate times for questions and answers", TimeToAnswer.Numerator),
-			signal("closed chats with a measurable duration", LengthOfChat.Numerator),
-			signal("escalated chats", All(ChatsOutcome).Is("outcome", session.Escalated)),
+			signal("separate times for questions and answers", TimeToAnswer.Numerator).inferred().inColumn("response_time", "answer_time"),
+			signal("closed chats with a measurable duration", LengthOfChat.Numerator).inferred(),
+			signal("escalated chats", All(ChatsOutcome).Is("outcome", session.Escalated)).inferred(),
 		},
 		KPIs: []KPI{
 			Chats, LengthOfChat, MessagesPerChat, Containment, AbandonedChats, FallbackRate, TimeToAnswer, ProactiveReplyRate,

@@ -136,9 +136,9 @@ func newHandover(d deps) *Module {
 		},
 		Signals: []Signal{
 			signal("handover requests", All(HandoverRequests), HandoverChats, HandoverUsers, HandoverWait, HandoverUnanswered).
-				reveals(AspectHandover),
+				reveals(AspectHandover).inColumn("handover"),
 			// A chat log can mark handovers and yet omit everything that the human agents did.
-			signal("replies to handover requests", All(HandoverWait), HandoverUnanswered).hasDefault(),
+			signal("replies to handover requests", All(HandoverWait), HandoverUnanswered).hasDefault().inferred(),
 			userIDs(HandoverUsers),
 		},
 		KPIs: []KPI{

@@ -68,8 +68,8 @@ func newMessages(d deps) *Module {
 			}
 		},
 		Signals: []Signal{
-			signal("messages from human agents", MessagesOfOperators.Numerator).reveals(AspectHandover),
-			labelSignal("input types", MessageInputs, "input", event.InputText),
+			signal("messages from human agents", MessagesOfOperators.Numerator).reveals(AspectHandover).inferred(),
+			labelSignal("input types", MessageInputs, "input", event.InputText).inferred(),
 			userIDs(UserMessages),
 		},
 		KPIs:      []KPI{AllMessages, MessagesOfUsers, MessagesOfBots, MessagesOfOperators, MessagesByInput},

@@ -127,7 +127,7 @@ func newSatisfaction(d deps) *Module {
 			changes.Inc(f.Pair, score(f.PreviousCSAT), score(f.CSAT))
 		},
 		Signals: []Signal{
-			signal("CSAT ratings", All(CSATScore), CSATVotes, CSATPoints).reveals(AspectRating),
+			signal("CSAT ratings", All(CSATScore), CSATVotes, CSATPoints).reveals(AspectRating).inColumn("csat"),
 			signal("CSAT survey offers", All(CSATOffered)),
 		},
 		KPIs:       []KPI{AverageScore, Votes, SatisfiedUsers, ResponseRate},

@@ -44,16 +44,20 @@ var segmentTable = breakdown("Segments",
 	"The rates are percentages of the engaged chats. The CSAT score is the average of the first rating of each chat.",
 	Dimension{"Segment", Segment}).
 	listedColumn("Chats", ChatsBySegment).
-	column("Containment rate", segmentRate(session.Contained, session.Resolved, session.Transferred).lowIsBad()).
+	column("Containment rate", segmentContainment.lowIsBad()).
 	column("Escalation rate", segmentRate(session.Escalated)).
-	column("Abandonment rate", segmentRate(session.Abandoned)).
+	column("Abandonment rate", segmentAbandonment).
 	column("Engaged chats", countOf(engagedWithSegment)).
 	column("CSAT score", KPI{Unit: UnitScore, Numerator: All(SegmentCSATPoints), Denominator: All(SegmentCSATVotes)}.bounded(1, 5)).
 	column("Votes", countOf(All(SegmentCSATVotes))).
 	optionalColumn("Cost", KPI{Unit: UnitMoney, Numerator: All(SegmentCost), GroupBy: []metric.Label{Currency}}).
 	shownAs(WorstFirst)
 
-var engagedWithSegment = All(SegmentChats).Not("outcome", session.Unengaged)
+var (
+	engagedWithSegment = All(SegmentChats).Not("outcome", session.Unengaged)
+	segmentContainment = segmentRate(session.Contained, session.Resolved, session.Transferred)
+	segmentAbandonment = segmentRate(session.Abandoned)
+)
 
 // segmentRate returns the share of the engaged chats with a segment that had one of the outcomes.
 func segmentRate(outcomes ...any) KPI {
@@ -88,8 +92,9 @@ func newSegments(d deps) *Module {
 		},
 		// Segments themselves are not a signal, because reports would then list them as missing data.
 		Signals: []Signal{
-			signal("escalated chats with a segment", All(SegmentChats).Is("outcome", session.Escalated)),
-			signal("CSAT ratings with a segment", All(SegmentCSATVotes), SegmentCSATPoints),
+			signal("escalated chats with a segment", All(SegmentChats).Is("outcome", session.Escalated)).inferred(),
+			signal("CSAT ratings with a segment", All(SegmentCSATVotes), SegmentCSATPoints).inferred(),
+			chatOutcomes(segmentContainment.Numerator.And(segmentAbandonment.Numerator)),
 		},
 		KPIs:       []KPI{ChatsBySegment},
 		Breakdowns: []Breakdown{segmentTable},

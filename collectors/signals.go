@@ -17,6 +17,11 @@ type Signal struct {
 	// Such a signal can be missing only from input that was not written as events, such as a chat log.
 	HasDefault bool
 
+	// These fields apply only to chat logs.
+	Columns  []string  // the columns that can supply the signal, as in the flag --column; the most usual column comes first
+	Inferred bool      // the signal can follow from the messages themselves, so it needs no column of its own
+	HiddenBy LogLayout // if set, the signal has no evidence, and is missing only from chat logs with this layout
+
 	series []Series // the series that depend on the signal
 	label  string   // a label whose values depend on the signal, in any metric
 }
@@ -33,6 +38,15 @@ const (
 	AspectCost
 )
 
+// LogLayout is a property of a chat log that dictates some KPIs, however well the bot works.
+type LogLayout uint8
+
+// Layouts of chat logs.
+const (
+	AlwaysAnswered LogLayout = iota + 1 // every question has an answer, and nothing reveals handovers or fallbacks
+	RowsAreChats                        // every question counts as a separate chat
+)
+
 // signal returns a signal that is present if evidence is positive. The series of evidence and all
 // series of the other metrics depend on it.
 func signal(name string, evidence Count, others ...*metric.Def) Signal {
@@ -46,7 +60,17 @@ func signal(name string, evidence Count, others ...*metric.Def) Signal {
 // userIDs returns the signal for metrics that are meaningless unless the input tells users apart. It
 // has no evidence, because every chat has a user, even if the ID is only a substitute.
 func userIDs(metrics ...*metric.Def) Signal {
-	return signal("user IDs", Count{}, metrics...).reveals(AspectUser).hasDefault()
+	return signal("user IDs", Count{}, metrics...).reveals(AspectUser).hasDefault().inColumn("user")
+}
+
+// chatOutcomes returns the signal for series that are meaningless unless a chat can fail.
+func chatOutcomes(c Count) Signal {
+	return Signal{Name: "chat outcomes", HiddenBy: AlwaysAnswered, series: c.Series}
+}
+
+// wholeChats returns the signal for series that are meaningless unless a chat can have several questions.
+func wholeChats(c Count) Signal {
+	return Signal{Name: "chat IDs", HiddenBy: RowsAreChats, series: c.Series}.inColumn("chat")
 }
 
 // labelSignal returns a signal that is present if the metric has counted a label value other than the default.
@@ -57,6 +81,10 @@ func labelSignal(name string, d *metric.Def, label string, defaultValue any) Sig
 func (s Signal) reveals(a Aspect) Signal { s.Reveals = a; return s }
 
 func (s Signal) hasDefault() Signal { s.HasDefault = true; return s }
+
+func (s Signal) inColumn(meanings ...string) Signal { s.Columns = meanings; return s }
+
+func (s Signal) inferred() Signal { s.Inferred = true; return s }
 
 // Needs reports whether the KPI is meaningless without the signal. The answer follows from the
 // series that the KPI reads and from the labels that it is grouped by.

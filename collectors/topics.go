@@ -27,13 +27,14 @@ var topicTable = breakdown("Topic outcomes",
 	listedColumn("Chats", ChatsByTopic).
 	column("Contained", countOf(containedWithTopic)).
 	column("Escalated", countOf(escalatedWithTopic)).
-	column("Abandoned", countOf(All(TopicChats).Is("outcome", session.Abandoned))).
+	column("Abandoned", countOf(abandonedWithTopic)).
 	column("Containment rate", Ratio("", "", containedWithTopic, All(TopicChats).Not("outcome", session.Unengaged)).within()).
 	remark("Contained chats were answered, resolved or transferred. Unengaged chats count only in the column \"Chats\".")
 
 var (
 	containedWithTopic = All(TopicChats).Is("outcome", session.Contained, session.Resolved, session.Transferred)
 	escalatedWithTopic = All(TopicChats).Is("outcome", session.Escalated)
+	abandonedWithTopic = All(TopicChats).Is("outcome", session.Abandoned)
 )
 
 func newTopics(d deps) *Module {
@@ -50,7 +51,11 @@ func newTopics(d deps) *Module {
 				}
 			}
 		},
-		Signals:    []Signal{signal("topics", All(TopicChats)), signal("escalated chats with a topic", escalatedWithTopic)},
+		Signals: []Signal{
+			signal("topics", All(TopicChats)).inColumn("topic"),
+			signal("escalated chats with a topic", escalatedWithTopic).inferred(),
+			chatOutcomes(containedWithTopic.And(abandonedWithTopic)),
+		},
 		KPIs:       []KPI{ChatsByTopic},
 		Breakdowns: []Breakdown{topicTable},
 		Headlines:  []KPI{ChatsWithTopic, ChatsByTopic},

@@ -67,8 +67,9 @@ func TestEveryCommandReadsAChatLog(t *testing.T) {
 
 func TestWhyDoesNotReportAnUnknownKPIAsZero(t *testing.T) {
 	file := writeTempFile(t, "shop.csv", chatLog)
-	require.Contains(t, transcript(t, "why BotFallbackRateHigh "+file), "unknown, because the chat log has no fallbacks\nexit code 1")
-	require.Contains(t, transcript(t, "why BotHandoverRateHigh "+file), "unknown, because the chat log has no handover requests")
+	require.Contains(t, transcript(t, "why BotFallbackRateHigh "+file),
+		"unknown, because no column was recognized for fallbacks. If a column has this data, add --column fallback=NAME\nexit code 1")
+	require.Contains(t, transcript(t, "why BotHandoverRateHigh "+file), "unknown, because no column was recognized for handover requests")
 	require.Contains(t, transcript(t, "why BotAnswersSlow "+file), "Overall, 0% of 2 bot responses")
 }
 

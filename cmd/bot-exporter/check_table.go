@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -67,17 +68,21 @@ func (c *checker) tableHints(e *event.Event) (hints []lint.Finding) {
 	return hints
 }
 
-// printMissingColumns names the optional columns that the table lacks, and the results that depend on them.
+// printMissingColumns names the optional columns that were not recognized, and the results that depend on them.
 func (c *checker) printMissingColumns() {
 	if !c.table.HasUsers {
-		c.printLine("The table has no user IDs, so unique and returning users are unknown. To supply them, add --column=user=NAME.")
+		c.printLine("No column was recognized for user IDs, so unique and returning users are unknown. To supply them, add " +
+			"--column=user=NAME.")
 	}
 	if !c.table.HasResponseTimes {
-		c.printLine("The table does not record how long responses took, so response times are unknown. To supply them, add " +
+		c.printLine("No response time was recognized for most answers, so response times are unknown. To supply them, add " +
 			"--column=answer_time=NAME or --column=response_time=NAME.")
 	}
 	if !c.table.HasFallbacks {
-		c.printLine("The table marks no fallbacks, so the fallback rate is unknown. To supply them, add --column=fallback=NAME.")
+		c.printLine("No column was recognized for fallbacks, so the fallback rate is unknown. To supply them, add --column=fallback=NAME.")
+	}
+	if !slices.ContainsFunc(c.table.Columns, func(column chatlog.Column) bool { return column.Meaning == "handover" }) {
+		c.printLine("No column was recognized for handovers, so the handover rate is unknown. To supply them, add --column=handover=NAME.")
 	}
 }
 

@@ -114,20 +114,20 @@ func (r *Report) omitsMainKPI(k *collectors.KPI) bool {
 
 // missingData returns the section of the summary page that lists the modules without data.
 func (r *Report) missingData() Table {
-	var unsupported, signals, unused, sentences []string
+	var unsupported, unused, sentences []string
+	var signals []*collectors.Signal
 	for _, m := range r.emptyModules {
 		if m.missing == nil {
 			unused = append(unused, m.Title)
 			continue
 		}
 		unsupported = append(unsupported, m.Title)
-		if !slices.Contains(signals, m.missing.Name) {
-			signals = append(signals, m.missing.Name)
-		}
+		signals = append(signals, m.missing)
 	}
 	if unsupported != nil {
-		sentences = append(sentences,
-			"The input has no "+joinWords(signals, "or")+", so the report omits these sections: "+strings.Join(unsupported, ", ")+".")
+		log := r.chatLog()
+		sentences = append(sentences, capitalize(log.reason(signals...))+", so the report omits these sections: "+
+			strings.Join(unsupported, ", ")+"."+log.advice(signals...))
 	}
 	if unused != nil {
 		sentences = append(sentences, "The report omits the sections for which nothing was counted: "+strings.Join(unused, ", ")+".")

@@ -11,7 +11,7 @@ import (
 )
 
 func fromStream(e *Events, o *Options) {
-	e.Partial = false
+	e.ChatLog = nil
 	*o = o.Charted()
 }
 
@@ -36,7 +36,7 @@ func TestFirstReportNamesKPIsWithoutValuesInsteadOfShowingDashes(t *testing.T) {
 		configure func(*Events, *Options)
 		note      string
 	}{
-		"chat log":    {charted, "Fallback rate: Unknown, because the input has no fallbacks."},
+		"chat log":    {charted, "Fallback rate: Unknown, because no column was recognized for fallbacks."},
 		"closed chat": {fromStream, "No data in this period: Outreach reply rate."},
 		"open chat": {
 			func(e *Events, o *Options) {

@@ -29,10 +29,8 @@ type Events struct {
 	// Expired, if set, is called after Run. It reports whether the stream has lost its oldest events.
 	Expired func() bool
 
-	FromFile     bool // the events come from a file, which can lack whole kinds of events
-	Partial      bool // the events come from a chat log, which can also lack fields; implies FromFile
-	NoUsers      bool // the chat log does not identify users
-	HasFallbacks bool // the chat log marks fallbacks, so that a log without any has a fallback rate of 0%
+	FromFile bool     // the events come from a file, which can lack whole kinds of events
+	ChatLog  *ChatLog // set if the events come from a chat log, which can also lack fields; implies FromFile
 }
 
 // ErrNoEvents is the error that Make returns if an Events source is empty.
@@ -60,7 +58,7 @@ func (f *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	if until.IsZero() {
 		until = time.Unix(0, r.set.Clock())
 	}
-	if f.Partial {
+	if f.ChatLog != nil {
 		until = until.Add(time.Nanosecond) // a period that is shortened to end here must include the last event
 	}
 	r.finish()
@@ -90,7 +88,7 @@ func (r *replay) start(first int64) {
 	r.end = math.MaxInt64
 	r.books = newBooks(r.set.Families(), r.q, r.set.Clock)
 	for _, l := range r.books.ledgers {
-		l.startsIncluded = r.Partial
+		l.startsIncluded = r.ChatLog != nil
 	}
 	r.books.snapshotUntil(first)
 	r.set.OnClock(r.books.snapshotUntil)
@@ -105,7 +103,7 @@ func (r *replay) observe(f *session.Fact) {
 	if f.Kind == event.Custom && f.Key == collectors.ReleaseEvent {
 		r.result.addRelease(r.q, f.Bot, time.Unix(0, f.At))
 	}
-	if !r.FromFile && !r.Partial {
+	if !r.FromFile && r.ChatLog == nil {
 		r.result.stalls.Observe(f)
 	}
 	for _, v := range f.Visits {
@@ -116,7 +114,7 @@ func (r *replay) observe(f *session.Fact) {
 	for _, b := range f.BadRatings {
 		bot, channel := r.set.PairLabels(b.Pair)
 		at := min(b.At, r.end)
-		if r.Partial {
+		if r.ChatLog != nil {
 			at++ // see ledger.startsIncluded
 		}
 		r.books.addBadlyRated(Pair{bot, channel}, b.CameBack, at, int64(b.Chats))
@@ -151,7 +149,7 @@ func (f *Events) describeInput(set *collectors.Set, until time.Time, a *Result) 
 		}
 	}
 	a.Pairs = pairsOf(set.Families())
-	if f.FromFile || f.Partial {
+	if f.FromFile || f.ChatLog != nil {
 		a.file = f.describeFile(set, a.Pairs)
 	}
 	if f.Expired != nil && f.Expired() {

@@ -37,7 +37,7 @@ func (l *chatLog) report(t *testing.T, configure func(*Events, *Options)) *Repor
 	t.Helper()
 	events := *l
 	first, last := time.Unix(0, events[0].Time), time.Unix(0, events[len(events)-1].Time)
-	source := &Events{Config: collectors.Defaults(), Partial: true,
+	source := &Events{Config: collectors.Defaults(), ChatLog: &ChatLog{},
 		Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
 			for i := range events {
 				set.Apply(events[i].Time, &events[i], nil)
@@ -94,8 +94,8 @@ func TestChatLogReportsOnlySupportedKPIs(t *testing.T) {
 	require.Contains(t, render(t, r.CSV), "Chats,Fallback rate,ratio,,\r\n")
 	require.Contains(t, render(t, r.JSON), `"kpi":"Handover rate of chats","unit":"ratio","value":null`)
 	for _, text := range []string{render(t, r.Table), render(t, r.HTML)} {
-		require.Contains(t, text, "Unknown, because the input has no fallbacks.")
-		require.Contains(t, text, "neither handovers nor fallbacks, so a chat counts as contained if its last message was answered.")
+		require.Contains(t, text, "Unknown, because no column was recognized for fallbacks. If a column has this data, add --column fallback=NAME.")
+		require.Contains(t, text, "recognized for handovers or fallbacks, so a chat counts as contained if its last message was answered.")
 		require.Contains(t, text, "omits these sections: Topics, Handover, Feedback, User satisfaction, Clicks,")
 		require.NotContains(t, text, "Direct requests")
 	}
@@ -103,17 +103,17 @@ func TestChatLogReportsOnlySupportedKPIs(t *testing.T) {
 
 func TestEveryKPIIsKnownIfTheFileHasAllSignals(t *testing.T) {
 	stream, file := simulated(3, 20, nil), simulated(3, 20, nil)
-	file.Partial = true
+	file.ChatLog = &ChatLog{}
 	want, got := makeReport(t, stream, "2026-03-22", "2026-03-22", "UTC"), makeReport(t, file, "2026-03-22", "2026-03-22", "UTC")
 	require.Equal(t, render(t, want.Table), render(t, got.Table))
 }
 
 func TestColumnsOfChatLogDecideWhatIsKnown(t *testing.T) {
-	r := questionsAndAnswers().report(t, func(e *Events, _ *Options) { e.NoUsers, e.HasFallbacks = true, true })
+	r := questionsAndAnswers().report(t, func(e *Events, _ *Options) { e.ChatLog = &ChatLog{NoUsers: true, HasFallbacks: true} })
 	requireValues(t, r, map[string]string{"Fallback rate": "0", "First-time users": "", "Unique users": "", "Return visits": ""})
 	text := render(t, r.Table)
 	require.Contains(t, text, "could not subtract repeat contacts, handovers, badly rated chats or LLM costs")
-	require.NotContains(t, text, "neither handovers nor fallbacks")
+	require.NotContains(t, text, "recognized for handovers or fallbacks")
 }
 
 func TestHumanAgentsWithoutRequestsLeaveHandoverRateUnknown(t *testing.T) {
@@ -122,7 +122,7 @@ func TestHumanAgentsWithoutRequestsLeaveHandoverRateUnknown(t *testing.T) {
 	l.exchange(logStart, "shop", "b", event.Event{Kind: event.MessageOperator})
 	r := l.report(t, nil)
 	requireValues(t, r, map[string]string{"Containment rate": "0.5", "Human agent messages": "1", "Chat handover rate": ""})
-	require.NotContains(t, render(t, r.Table), "neither handovers nor fallbacks")
+	require.NotContains(t, render(t, r.Table), "recognized for handovers or fallbacks")
 }
 
 func TestUnknownKPIsAreDecidedPerBot(t *testing.T) {
@@ -131,14 +131,14 @@ func TestUnknownKPIsAreDecidedPerBot(t *testing.T) {
 	l.exchange(logStart, "shop", "b", event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
 	r := l.report(t, func(_ *Events, o *Options) { o.By = []string{"channel", "bot"} })
 	requireValues(t, r, map[string]string{"Chat handover rate|web|bank": "", "Chat handover rate|web|shop": "1"})
-	require.Contains(t, render(t, r.Table), "neither handovers nor fallbacks for bank, so")
+	require.Contains(t, render(t, r.Table), "For bank, no column was recognized for handovers or fallbacks, so")
 	requireValues(t, l.report(t, func(_ *Events, o *Options) { o.Bot = "bank" }), map[string]string{"Chat handover rate": "", "Chats": "1"})
 }
 
 func TestEventFileChangesOnlyZerosToUnknown(t *testing.T) {
 	l := questionsAndAnswers()
-	stream := l.report(t, func(e *Events, _ *Options) { e.Partial = false })
-	file := l.report(t, func(e *Events, _ *Options) { e.Partial, e.FromFile = false, true })
+	stream := l.report(t, func(e *Events, _ *Options) { e.ChatLog = nil })
+	file := l.report(t, func(e *Events, _ *Options) { e.ChatLog, e.FromFile = nil, true })
 	require.Len(t, file.Rows, len(stream.Rows))
 	for i := range file.Rows {
 		want, got := &stream.Rows[i], &file.Rows[i]

@@ -149,7 +149,7 @@ func (r *Report) moment(t time.Time) string {
 
 // comparisonNote names the previous period, or explains why there are no previous values.
 func (r *Report) comparisonNote() string {
-	if r.startsWithFile() && r.result.file.chatLog {
+	if r.startsWithFile() && r.result.file.chatLog != nil {
 		log := r.result.Coverage[0]
 		return "The chat log runs from " + r.moment(log.From) + " to " + r.moment(log.To) + "."
 	}

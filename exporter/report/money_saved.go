@@ -63,6 +63,9 @@ func (v periodValues) ifKnown() periodValues {
 func (r *Report) moneySaved() Table {
 	t := comparisonTable("Money saved", r.isCompared())
 	t.fixedOrder = true
+	if s := r.missingSignal(&collectors.Containment, Pair{}); s != nil {
+		return Table{Title: t.Title, Note: "Unknown, because " + r.chatLog().Explain(s)}
+	}
 	_, missing := r.comparisonGap()
 	if r.result.expired.isWrong(&collectors.ChatsWithoutRecontact, r.Period.TimeRange, 0) {
 		return Table{Title: t.Title, Note: "Unknown, because repeat contacts cannot be identified without the " + r.expiredEvents().Name + "."}

@@ -26,6 +26,7 @@ type Table struct {
 	Rows                [][]Cell
 	WorstFirst          bool      // the rows are sorted by a rate, worst first
 	Outliers            []Outlier // in the order of the rows; nil unless WorstFirst is set
+	unranked            bool      // WorstFirst is set, but no rate is known, so the largest row comes first
 	allRows             int       // the number of rows before the table was cut to maxTableRows
 	fixedOrder          bool      // readers cannot sort the rows, as in a table that mixes units
 	ofBots              bool      // the first column holds the names of bots
@@ -201,6 +202,8 @@ func (g *grid) table(module string) Table {
 	t.WorstFirst = isWorstFirst(*g.Breakdown)
 	if t.WorstFirst {
 		g.sortWorstFirst()
+		_, ranked := g.totals()
+		t.unranked = ranked == 0
 		shown := min(len(g.rows), maxTableRows)
 		t.Outliers, g.rows = g.outliers(shown), g.rows[:shown]
 	}

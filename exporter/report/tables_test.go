@@ -132,7 +132,7 @@ func TestContainmentNoteNamesWhatIsMissing(t *testing.T) {
 	} {
 		var l chatLog
 		l.exchange(logStart, "shop", "u", more...)
-		require.Equal(t, want, l.report(t, nil).containmentNote())
+		require.Equal(t, want, l.report(t, func(e *Events, _ *Options) { e.ChatLog, e.FromFile = nil, true }).containmentNote())
 	}
 }
 

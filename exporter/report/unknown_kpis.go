@@ -1,7 +1,6 @@
 package report
 
 import (
-	"fmt"
 	"math"
 	"slices"
 	"strings"
@@ -14,7 +13,7 @@ import (
 // fileInput describes the file that a report's events come from. Unlike a stream, a file is all that
 // there is to know about its bots, so a signal that never occurs in it was probably not recorded.
 type fileInput struct {
-	chatLog   bool
+	chatLog   *ChatLog            // nil for an event file
 	signals   []collectors.Signal // the signals of all modules
 	missing   map[string][]string // the names of the signals that never occur, by bot
 	retention time.Duration       // how long inactive users are remembered
@@ -22,24 +21,39 @@ type fileInput struct {
 
 // describeFile finds the signals that each bot lacks, after all events have been applied to the set.
 func (f *Events) describeFile(set *collectors.Set, pairs []Pair) *fileInput {
-	in := &fileInput{chatLog: f.Partial, missing: map[string][]string{}, retention: f.Config.Session.Retention}
+	in := &fileInput{chatLog: f.ChatLog, missing: map[string][]string{}, retention: f.Config.Session.Retention}
 	for _, m := range collectors.Catalog() {
 		in.signals = append(in.signals, m.Signals...)
 	}
 	for i := range in.signals {
 		s := &in.signals[i]
-		if s.HasDefault && !f.Partial || s.Reveals == collectors.AspectUser && !f.NoUsers ||
-			s.Reveals == collectors.AspectFallback && f.HasFallbacks {
+		if !in.needsEvidence(s) {
 			continue
 		}
 		totals := totalsByBot(set, s.Evidence)
 		for _, p := range pairs {
-			if totals[p.Bot] <= 0 && !slices.Contains(in.missing[p.Bot], s.Name) {
-				in.missing[p.Bot] = append(in.missing[p.Bot], s.Name)
+			if totals[p.Bot] <= 0 {
+				in.missing[p.Bot] = appendNew(in.missing[p.Bot], s.Name)
 			}
 		}
 	}
 	return in
+}
+
+// needsEvidence reports whether the signal counts as missing if it never occurs in the file.
+func (in *fileInput) needsEvidence(s *collectors.Signal) bool {
+	switch {
+	case s.HiddenBy != 0:
+		return false
+	case in.chatLog == nil:
+		return !s.HasDefault
+	case s.Reveals == collectors.AspectUser:
+		return in.chatLog.NoUsers
+	case s.Reveals == collectors.AspectFallback:
+		return !in.chatLog.HasFallbacks
+	default:
+		return true
+	}
 }
 
 // totalsByBot adds up the current values of the series of c for each bot.
@@ -57,10 +71,26 @@ func totalsByBot(set *collectors.Set, c collectors.Count) map[string]float64 {
 // lacks reports whether the signal is missing for every bot that matches both the report's filter
 // and the given filter.
 func (r *Report) lacks(s *collectors.Signal, within Pair) bool {
+	if s.HiddenBy != 0 {
+		return r.hasLayout(s.HiddenBy, within)
+	}
 	in := r.result.file
 	return in != nil && !slices.ContainsFunc(r.result.Pairs, func(p Pair) bool {
 		return r.filter.matches(p) && within.matches(p) && !slices.Contains(in.missing[p.Bot], s.Name)
 	})
+}
+
+// hasLayout reports whether the input is a chat log that has the layout for all matching bots.
+func (r *Report) hasLayout(layout collectors.LogLayout, within Pair) bool {
+	log := r.chatLog()
+	switch {
+	case log == nil:
+		return false
+	case layout == collectors.RowsAreChats:
+		return log.RowsAreChats
+	default:
+		return log.AlwaysAnswered && r.hides(collectors.AspectHandover, within) && r.hides(collectors.AspectFallback, within)
+	}
 }
 
 // hides reports whether the matching bots lack every signal that would reveal the aspect.
@@ -99,7 +129,7 @@ func (r *Report) missingForItem(k *collectors.KPI, item string, within Pair) *co
 // counts and its values other than 0, because they are correct for its events. Only a rate or an
 // average of 0 would be mistaken for a result.
 func (in *fileInput) withoutSignal(v float64, unit collectors.Unit) float64 {
-	if in.chatLog || v == 0 && unit != collectors.UnitCount {
+	if in.chatLog != nil || v == 0 && unit != collectors.UnitCount {
 		return math.NaN()
 	}
 	return v
@@ -107,23 +137,24 @@ func (in *fileInput) withoutSignal(v float64, unit collectors.Unit) float64 {
 
 // explainUnknown adds the reason for unknown values to the description of a KPI, given all of its rows.
 func (r *Report) explainUnknown(k *collectors.KPI, rows []Row) {
-	var reasons []string
+	var missing []*collectors.Signal
 	allUnknown := true
 	for i := range rows {
 		if !rows[i].unknown() {
 			allUnknown = false
-		} else if name := rows[i].missing.Name; !slices.Contains(reasons, name) {
-			reasons = append(reasons, name)
+		} else {
+			missing = append(missing, rows[i].missing)
 		}
 	}
+	log := r.chatLog()
 	note := ""
 	switch {
 	case len(rows) == 0:
 		return
 	case allUnknown:
-		rows[0].description, note = "", "Unknown, because the input has no "+joinWords(reasons, "or")+"."
-	case reasons != nil:
-		note = "The value is unknown where the input has no " + joinWords(reasons, "or") + "."
+		rows[0].description, note = "", "Unknown, because "+log.reason(missing...)+"."+log.advice(missing...)
+	case missing != nil:
+		note = "The value is unknown where " + log.reason(missing...) + "." + log.advice(missing...)
 	case k.Name == collectors.Containment.Name:
 		note = r.containmentNote()
 	}
@@ -134,24 +165,40 @@ func (r *Report) explainUnknown(k *collectors.KPI, rows []Row) {
 // not show. It returns "" if there are no such bots.
 func (r *Report) containmentNote() string {
 	var notes []string
+	log := r.chatLog()
 	for _, c := range []struct {
 		handovers, fallbacks bool // whether the input hides them
-		text                 string
+		signals              []*collectors.Signal
+		shows, condition     string
 	}{
-		{true, true, "The input shows neither handovers nor fallbacks%s, so a chat counts as contained if its last message was answered."},
-		{false, true, "The input shows no fallbacks%s, so a chat counts as contained even if the bot did not understand its last message."},
-		{true, false, "The input shows no handovers%s, so a chat counts as contained even if its user went on to a human agent."},
+		{true, true, []*collectors.Signal{anyHandovers, anyFallbacks}, "neither handovers nor fallbacks", "if its last message was answered"},
+		{false, true, []*collectors.Signal{anyFallbacks}, "no fallbacks", "even if the bot did not understand its last message"},
+		{true, false, []*collectors.Signal{anyHandovers}, "no handovers", "even if its user went on to a human agent"},
 	} {
 		bots := slices.DeleteFunc(slices.Clone(r.bots), func(bot string) bool {
 			return r.hides(collectors.AspectHandover, Pair{Bot: bot}) != c.handovers ||
 				r.hides(collectors.AspectFallback, Pair{Bot: bot}) != c.fallbacks
 		})
+		if len(bots) == 0 {
+			continue
+		}
 		which := ""
 		if len(bots) < len(r.bots) {
 			which = " for " + joinWords(bots, "and")
 		}
-		if len(bots) > 0 {
-			notes = append(notes, fmt.Sprintf(c.text, which))
+		effect := ", so a chat counts as contained " + c.condition
+		dictated := r.missingSignal(&collectors.Containment, Pair{Bot: bots[0]})
+		switch {
+		case log == nil:
+			notes = append(notes, "The input shows "+c.shows+which+effect+".")
+		case dictated != nil:
+			notes = append(notes, "The containment rate is unknown"+which+", because "+log.Explain(dictated))
+		default:
+			reason := log.reason(c.signals...)
+			if which != "" {
+				reason = strings.TrimSpace(which) + ", " + reason
+			}
+			notes = append(notes, capitalize(reason)+effect+"."+log.advice(c.signals...))
 		}
 	}
 	return strings.Join(notes, " ")
@@ -178,8 +225,11 @@ func (r *Report) missingCostsNote() string {
 	if list == nil {
 		return ""
 	}
-	return " The real savings may be lower, because the report could not subtract " + joinWords(list, "or") +
-		", which the input does not show."
+	cause := ", which the input does not show."
+	if r.chatLog() != nil {
+		cause = ", which were not recognized in the chat log."
+	}
+	return " The real savings may be lower, because the report could not subtract " + joinWords(list, "or") + cause
 }
 
 // rowsByKPI returns the rows for human readers, with one element for each KPI. A KPI that is unknown

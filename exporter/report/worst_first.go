@@ -92,6 +92,10 @@ func (t *Table) outlierNote() string {
 // rankingNotes returns the sentences below a WorstFirst table of which the given number of rows is shown.
 func (t *Table) rankingNotes(shown int) []string {
 	rows := strings.ToLower(t.Title)
+	if t.unranked {
+		return nonEmpty([]string{"The largest " + rows + " come first, because their rates are unknown.",
+			truncationNote("largest "+rows, shown, t.allRows)})
+	}
 	order := fmt.Sprintf("The worst %s come first. Small %[1]s are ranked closer to the average, and tiny %[1]s come last.", rows)
 	notes := []string{t.outlierNote(), order, truncationNote("worst "+rows, shown, t.allRows)}
 	return slices.DeleteFunc(notes, func(note string) bool { return note == "" })

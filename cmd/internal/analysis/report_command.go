@@ -108,7 +108,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 				return err
 			}
 			r.Why = flags.suggestWhy(&p)
-			for _, note := range []string{r.ShortenedPeriodNote(), r.HistoryNote(), r.MissingWindowNote()} {
+			for _, note := range append(r.LayoutNotes(), r.ShortenedPeriodNote(), r.HistoryNote(), r.MissingWindowNote()) {
 				if note != "" && (format == "csv" || format == "json") {
 					fmt.Fprintln(std.Err, "bot-exporter:", note)
 				}
@@ -168,7 +168,7 @@ func (p *eventInput) reportSource() *report.Events {
 	source.FromFile, source.SinglePass, source.Finish = true, !p.file.Repeatable(), p.closeLastChats
 	if p.file.Log != nil {
 		s := &p.file.Log.Summary
-		source.Partial, source.NoUsers, source.HasFallbacks = true, !s.HasUsers, s.HasFallbacks
+		source.ChatLog = p.describeChatLog()
 		source.Notes = func() (about, warnings []string) { return s.Lines(), s.Warnings }
 	}
 	return source

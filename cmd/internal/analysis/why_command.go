@@ -1,6 +1,7 @@
 package analysis
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -69,11 +70,9 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if err := checkFilterMatched(cases.Reader, set); err != nil {
 			return 1, err
 		}
-		if question.AboutSegment && len(cases.Names(chats.Segment)) == 0 {
-			return 1, errors.New("found no segments to analyze; check that the bot sends the segment field")
-		}
-		if d := cases.Missing; d != "" && p.file != nil && p.file.Log != nil && (d != why.Fallbacks || !p.file.Log.Summary.HasFallbacks) {
-			return 1, fmt.Errorf("this KPI is unknown, because the chat log has no %s", d)
+		log := p.describeChatLog()
+		if err := checkKPIIsKnown(question, cases, log); err != nil {
+			return 1, err
 		}
 		answer := cases.Explain(span.From, span.To)
 		judgedUntil := cases.JudgedUntil()
@@ -85,7 +84,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		switch {
 		case answer.Now.All+answer.Before.All == 0:
-			return 1, noCasesError(question)
+			return 1, noCasesError(question, log)
 		case answer.Before.All == 0 && question.Traffic:
 			return 1, errors.New("no earlier day to compare the traffic with; the events must include the same hours of an earlier day")
 		case answer.Before.All == 0 && !answer.SideBySide:
@@ -100,6 +99,12 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 			result.excludedAfter = judgedUntil
 		}
 		result.fromRelease = result.release != nil && result.release.At.Sub(span.From).Abs() < time.Minute
+		if result.question.AboutOutcomes() && result.overall().Bad == 0 {
+			result.unknownReason, err = p.whyOutcomesAreUnknown()
+			if err != nil {
+				return 1, err
+			}
+		}
 		if format == "json" {
 			result.writeWeighting(std.Err)
 			return 0, cli.WithOutput(flags.Output, std.Out, result.writeJSON)
@@ -108,13 +113,36 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
+// checkKPIIsKnown returns an error if the input lacks the data for the question. The argument log is nil for events.
+func checkKPIIsKnown(question *why.Question, cases *why.Cases, log *report.ChatLog) error {
+	lacksSegments := question.AboutSegment && len(cases.Names(chats.Segment)) == 0
+	switch {
+	case lacksSegments && log == nil:
+		return errors.New("found no segments to analyze; check that the bot sends the segment field")
+	case lacksSegments:
+		return unknownKPIError(log, &collectors.Signal{Name: "segments", Columns: []string{"segment"}})
+	case log == nil, cases.Missing == "", cases.Missing == why.Fallbacks && log.HasFallbacks:
+		return nil
+	default:
+		return unknownKPIError(log, cmp.Or(question.Signal(), &collectors.Signal{Name: cases.Missing}))
+	}
+}
+
 // noCasesError returns the error for events that contain nothing to analyze yet.
-func noCasesError(question *why.Question) error {
+func noCasesError(question *why.Question, log *report.ChatLog) error {
+	signal := question.Signal()
+	if log != nil && signal != nil && log.LacksColumn(signal) {
+		return unknownKPIError(log, signal)
+	}
+	remedy := "check that the bot sends the events for this KPI"
+	if log != nil {
+		remedy = "check that the right columns were recognized"
+	}
 	later := ""
 	if idle := question.IdleTimeout(); idle > 0 {
 		later = ", or try again later, because a chat is analyzed only after it has been idle for " + cli.Plural(int(idle.Minutes()), "minute")
 	}
-	return fmt.Errorf("found no %s to analyze; check that the bot sends the events for this KPI%s", question.Cases, later)
+	return fmt.Errorf("found no %s to analyze; %s%s", question.Cases, remedy, later)
 }
 
 var (

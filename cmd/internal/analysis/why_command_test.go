@@ -113,7 +113,7 @@ func TestNoCasesErrorGivesTheIdleTime(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			question, err := why.Lookup(name)
 			require.NoError(t, err)
-			require.Regexp(t, want, noCasesError(question).Error())
+			require.Regexp(t, want, noCasesError(question, nil).Error())
 		})
 	}
 }

@@ -26,12 +26,17 @@ type whyResult struct {
 	bot           string // the value of --bot
 	next          followUp
 	read          coverage
+	unknownReason string // set if the layout of a chat log dictates the KPI
 }
 
 func (r *whyResult) overall() why.Share { return r.Now.Plus(r.Before) }
 
 // writeText prints the result for human readers.
 func (r *whyResult) writeText(out io.Writer) error {
+	if r.unknownReason != "" {
+		_, err := fmt.Fprintln(out, "This KPI is unknown, because", r.unknownReason)
+		return err
+	}
 	q := r.question
 	clock := func(t time.Time) string { return t.In(r.zone).Format(timeLayout(t)) }
 	if r.next.segment != "" {

@@ -30,6 +30,8 @@ type whyJSON struct {
 	AbandonedChats []endingJSON  `json:"abandoned_chats"`
 	UsualPatterns  []patternJSON `json:"usual_patterns"`
 	RejectedEvents *rejectedJSON `json:"rejected_events"` // set if the share of rejected events clearly rose
+
+	UnknownReason string `json:"unknown_reason,omitempty"` // set if the layout of a chat log dictates the KPI
 }
 
 type changeJSON struct {
@@ -116,10 +118,24 @@ func (r *whyResult) writeJSON(out io.Writer) error {
 		doc.Release = &releaseJSON{r.release.Bot, r.timeJSON(r.release.At)}
 	}
 	r.addDetailsJSON(&doc)
+	if r.unknownReason != "" {
+		doc.markUnknown(r.unknownReason)
+	}
 	encoder := json.NewEncoder(out)
 	encoder.SetIndent("", "  ")
 	encoder.SetEscapeHTML(false)
 	return encoder.Encode(doc)
+}
+
+// markUnknown removes the rates, and keeps the numbers of cases.
+func (doc *whyJSON) markUnknown(reason string) {
+	doc.UnknownReason = reason
+	doc.Rest, doc.Groups, doc.AbandonedChats = nil, []groupJSON{}, []endingJSON{}
+	for _, share := range []*shareJSON{&doc.Overall, doc.Current, doc.Before} {
+		if share != nil {
+			share.Rate = nil
+		}
+	}
 }
 
 // addDetailsJSON adds everything that the answer says besides its causes.

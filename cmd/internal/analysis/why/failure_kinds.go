@@ -55,6 +55,21 @@ type Question struct {
 // Fallbacks is the value of Cases.Missing if no message was a fallback.
 const Fallbacks = "fallbacks"
 
+// Signal returns the most important signal that the question's KPI needs, or nil if it needs none.
+func (q *Question) Signal() *collectors.Signal {
+	for _, m := range collectors.Catalog() {
+		for i := range m.Signals {
+			if s := &m.Signals[i]; s.HiddenBy == 0 && q.measure.Needs(s) {
+				return s
+			}
+		}
+	}
+	return nil
+}
+
+// AboutOutcomes reports whether the failures are chats with a bad outcome.
+func (q *Question) AboutOutcomes() bool { return q.abandonment }
+
 // judgesChats reports whether each chat is at most one case.
 func (q *Question) judgesChats() bool {
 	return q.perChat || q.measure.PerChat.Denominator.OfEvent == nil

@@ -1,0 +1,66 @@
+package report
+
+import (
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+)
+
+func readAs(log ChatLog, by ...string) func(*Events, *Options) {
+	return func(e *Events, o *Options) {
+		e.ChatLog = &log
+		o.By = by
+		*o = o.Charted()
+	}
+}
+
+func TestReportSaysWhatWasNotRecognizedInAChatLog(t *testing.T) {
+	text := render(t, questionsAndAnswers().report(t, readAs(ChatLog{Columns: []string{"rating"}})).Table)
+	require.Contains(t, text, "No feedback ratings were recognized in the rating column and no column was recognized for topics, "+
+		"handover requests, CSAT ratings, clicks,")
+	require.Contains(t, text, "add --column topic=NAME, --column handover=NAME or --column csat=NAME.")
+	require.Contains(t, text, "Unknown, because no messages from human agents were recognized.\n")
+	require.NotRegexp(t, "input (has|shows|does)", text)
+}
+
+func TestOutcomesAreUnknownIfNoChatCanFail(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "shop", "a", event.Event{Kind: event.MessageBot, Topic: "returns", Segment: "vip"})
+	r := l.report(t, readAs(ChatLog{AlwaysAnswered: true}))
+	requireValues(t, r, map[string]string{"Containment rate": "", "Abandonment rate": "", "Chats": "1", "User messages per chat": "1"})
+	require.Empty(t, tableLines(r, "Chat outcomes"))
+	require.Equal(t, []string{"Topic|Chats", "returns|1"}, tableLines(r, "Topic outcomes"))
+	require.Equal(t, []string{"Segment|Chats|Engaged chats", "vip|1|1"}, tableLines(r, "Segments"))
+	require.NotRegexp(t, `(?i)(contain|abandon).*,(count|ratio),\d`, render(t, r.CSV))
+	const reason = "because every row has an answer and no column was recognized for handovers or fallbacks. " +
+		"If a column has this data, add --column handover=NAME or --column fallback=NAME."
+	require.Equal(t, Table{Title: "Money saved", Note: "Unknown, " + reason}, r.moneySaved())
+	require.Equal(t, []string{"Containment rate: Unknown, " + reason, "Abandonment rate: Unknown, " + reason}, r.LayoutNotes())
+	for _, text := range []string{render(t, r.Table), render(t, r.HTML)} {
+		require.Contains(t, text, "The containment rate is unknown, "+reason)
+		require.Contains(t, text, "The largest segments come first")
+		require.NotContains(t, text, chartAnchor("Containment rate"))
+	}
+}
+
+func TestHandoversOrAFallbackColumnMakeOutcomesKnown(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "bank", "a")
+	l.exchange(logStart, "shop", "b", event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
+	r := l.report(t, readAs(ChatLog{AlwaysAnswered: true}, "bot"))
+	requireValues(t, r, map[string]string{"Containment rate|bank": "", "Containment rate|shop": "0"})
+	r = l.report(t, readAs(ChatLog{AlwaysAnswered: true, HasFallbacks: true}, "bot"))
+	requireValues(t, r, map[string]string{"Containment rate|bank": "1", "Containment rate|shop": "0"})
+}
+
+func TestLengthOfChatsIsUnknownIfRowsAreChats(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "shop", "a")
+	l[1].Time += int64(2 * time.Second)
+	requireValues(t, l.report(t, nil), map[string]string{"User messages per chat": "1", "Average chat duration": "2"})
+	requireValues(t, l.report(t, readAs(ChatLog{RowsAreChats: true})),
+		map[string]string{"User messages per chat": "", "Average chat duration": "", "Average bot response time": "2", "Containment rate": "1"})
+}
