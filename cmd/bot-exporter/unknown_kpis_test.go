@@ -42,3 +42,9 @@ func TestCommandsDoNotReportWhatTheLayoutDictates(t *testing.T) {
 		})
 	}
 }
+
+func TestLastLineAfterATextReportPointsToItsWarnings(t *testing.T) {
+	command := "report " + writeAnsweredQuestions(t)
+	require.Regexp(t, `(?s)^WARNINGS ABOUT THE INPUT\n.*! .*See the 1 warning at its top\.\n$`, transcript(t, command))
+	require.NotContains(t, transcript(t, command+" --format=json"), "at its top")
+}

@@ -64,3 +64,20 @@ func TestLengthOfChatsIsUnknownIfRowsAreChats(t *testing.T) {
 	requireValues(t, l.report(t, readAs(ChatLog{RowsAreChats: true})),
 		map[string]string{"User messages per chat": "", "Average chat duration": "", "Average bot response time": "2", "Containment rate": "1"})
 }
+
+func TestTextAndJSONHaveTheWarningsAboutAChatLog(t *testing.T) {
+	withWarnings := func(log *ChatLog, texts ...string) *Report {
+		return questionsAndAnswers().report(t, func(e *Events, o *Options) {
+			e.ChatLog, e.FromFile = log, true
+			e.Notes = func() (about, warnings []string) { return nil, texts }
+			o.By = []string{"day", "bot"}
+		})
+	}
+	plain, warned := withWarnings(&ChatLog{}), withWarnings(&ChatLog{}, "First.", "Second.")
+	require.Equal(t, "WARNINGS ABOUT THE INPUT\n  First.\n  Second.\n\n"+render(t, plain.Table), render(t, warned.Table))
+	require.Contains(t, render(t, warned.JSON), `,{"module":"Warnings","kpi":"Warnings about the input","unit":"count",`+
+		`"day":"2026-03-02","bot":"","value":2,"previous":null,"warnings":["First.","Second."]}]`)
+	require.NotContains(t, render(t, plain.JSON), "Warnings")
+	require.Equal(t, render(t, plain.CSV), render(t, warned.CSV))
+	require.NotContains(t, render(t, withWarnings(nil, "First.").Table), "First.", "event file")
+}

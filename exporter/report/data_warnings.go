@@ -126,3 +126,16 @@ func (m *builder) dataWarningRows() (rows []Row) {
 	add("Time with a stalled clock", stalls)
 	return rows
 }
+
+// warningsRow returns the row in which JSON lists the warnings about a chat log. Like the other rows of
+// its module, it has the first date of the period and no bot or channel.
+func (r *Report) warningsRow(warnings []string) Row {
+	group := make([]string, len(r.By))
+	for i, by := range r.By {
+		if IsStep(by) {
+			group[i] = r.Period.From.Format(time.DateOnly)
+		}
+	}
+	return Row{Module: "Warnings", KPI: warningsTitle, Unit: collectors.UnitCount, Group: group,
+		Value: float64(len(warnings)), Previous: math.NaN(), warnings: warnings}
+}

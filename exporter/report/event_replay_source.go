@@ -24,7 +24,7 @@ type Events struct {
 	// later than the last event. Its counts belong to the time at which the events end.
 	Finish func(*collectors.Set)
 	// Notes, if set, is called after Run. It returns a description of the input and the warnings about
-	// it, as plain text for the HTML report.
+	// it, as plain text for the HTML report. The text and JSON reports also have the warnings about a chat log.
 	Notes func() (about, warnings []string)
 	// Expired, if set, is called after Run. It reports whether the stream has lost its oldest events.
 	Expired func() bool
@@ -158,5 +158,8 @@ func (f *Events) describeInput(set *collectors.Set, until time.Time, a *Result) 
 	a.userRetention = f.Config.Session.Retention
 	if f.Notes != nil {
 		a.About, a.Warnings = f.Notes()
+	}
+	if f.ChatLog != nil {
+		a.file.warnings = a.Warnings
 	}
 }

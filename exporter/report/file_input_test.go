@@ -204,14 +204,14 @@ func TestSummaryCountsTheUsersOfThePeriod(t *testing.T) {
 	require.Equal(t, []string{"Unique users", "2"}, []string{bots.Columns[1].Name, bots.Rows[0][1].Text})
 }
 
-func TestNotesAboutTheInputAreTextInHTMLOnly(t *testing.T) {
+func TestNotesAboutTheInputAreEscapedInHTML(t *testing.T) {
 	r := questionsAndAnswers().report(t, func(e *Events, _ *Options) {
 		e.Notes = func() (about, warnings []string) { return []string{"user: column <b>"}, []string{"skipped <i> rows"} }
 	})
 	top, rest, _ := strings.Cut(render(t, r.HTML), "<h2>Bots</h2>")
 	require.Contains(t, top, "<p>skipped &lt;i&gt; rows</p>")
 	require.Contains(t, rest, "<h2>About the input</h2>\n<p>user: column &lt;b&gt;</p>")
-	require.NotContains(t, render(t, r.Table), "skipped")
+	require.NotContains(t, render(t, r.Table), "user: column")
 }
 
 func TestChartsHaveAReadableNumberOfBars(t *testing.T) {

@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/go-json-experiment/json"
+	"github.com/go-json-experiment/json/jsontext"
 )
 
 // JSON writes the sheet as an array with one object per row. The keys match the CSV columns, and
@@ -25,6 +26,13 @@ func (s *Sheet) JSON(w io.Writer) error {
 				return err
 			}
 			members[k] = fmt.Sprintf("%q:%s", names[k], text)
+		}
+		if s.Rows[i].warnings != nil {
+			list, err := json.Marshal(s.Rows[i].warnings, jsontext.AllowInvalidUTF8(true)) // a warning can quote the input
+			if err != nil {
+				return err
+			}
+			members = append(members, `"warnings":`+string(list))
 		}
 		rows[i] = "{" + strings.Join(members, ",") + "}"
 	}

@@ -32,6 +32,7 @@ type Row struct {
 	primary     bool      // the KPI is important enough to be repeated under "At a glance"
 	rolling     bool      // the value covers a rolling window, so the values of adjacent chart steps overlap
 	description string    // explanation of the KPI
+	warnings    []string  // the value of the optional key "warnings" in JSON
 
 	missing *collectors.Signal // a signal that the KPI needs and that the input lacks; nil if there is none
 }

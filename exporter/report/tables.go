@@ -49,8 +49,16 @@ func textCell(text string) Cell { return Cell{text, math.NaN()} }
 // CSV writes the report like [Sheet.CSV], followed by the rows of the breakdowns.
 func (r *Report) CSV(w io.Writer) error { return r.withBreakdowns().CSV(w) }
 
-// JSON writes the report like [Sheet.JSON], followed by the rows of the breakdowns.
-func (r *Report) JSON(w io.Writer) error { return r.withBreakdowns().JSON(w) }
+// JSON writes the report like [Sheet.JSON], followed by the rows of the breakdowns. If there are warnings
+// about a chat log, a last row lists them.
+func (r *Report) JSON(w io.Writer) error {
+	sheet := r.withBreakdowns()
+	warnings := r.ChatLogWarnings()
+	if len(warnings) > 0 {
+		sheet.Rows = append(slices.Clip(sheet.Rows), r.warningsRow(warnings))
+	}
+	return sheet.JSON(w)
+}
 
 func (r *Report) withBreakdowns() *Sheet {
 	return &Sheet{By: r.By, Compared: r.Compared, Rows: r.exportedRows}

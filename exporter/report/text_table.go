@@ -23,6 +23,7 @@ func (r *Report) Table(w io.Writer) error {
 		}
 	}
 	out := bufio.NewWriter(w)
+	align(out, r.warningLines(), 1)
 	fmt.Fprintln(out, r.title())
 	conventions := r.conventionsNote(fmt.Sprintf("Long lists show only the %d largest items.", maxListItems))
 	for _, note := range append([]string{r.comparisonNote(), r.HistoryNote(), conventions}, r.notes()...) {
@@ -41,6 +42,19 @@ func (r *Report) Table(w io.Writer) error {
 	}
 	align(out, lines, 1+len(r.By))
 	return out.Flush()
+}
+
+// warningLines returns the section with the warnings about a chat log, or nil if there are none.
+func (r *Report) warningLines() [][]string {
+	warnings := r.ChatLogWarnings()
+	if len(warnings) == 0 {
+		return nil
+	}
+	lines := [][]string{{strings.ToUpper(warningsTitle)}}
+	for _, text := range warnings {
+		lines = append(lines, []string{"  " + text})
+	}
+	return append(lines, nil)
 }
 
 // moduleLines returns the section of a module, without the lists that the given tables show. It returns nil if nothing remains.

@@ -113,7 +113,12 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 					fmt.Fprintln(std.Err, "bot-exporter:", note)
 				}
 			}
-			return map[string]func(io.Writer) error{"table": r.Table, "csv": r.CSV, "json": r.JSON, "html": r.HTML}[format](w)
+			err = map[string]func(io.Writer) error{"table": r.Table, "csv": r.CSV, "json": r.JSON, "html": r.HTML}[format](w)
+			warnings := len(r.ChatLogWarnings())
+			if err == nil && warnings > 0 && format == "table" && flags.Output == "-" { // A long report scrolls them off the screen.
+				std.Warn("The report may be wrong. See the " + cli.Plural(warnings, "warning") + " at its top.")
+			}
+			return err
 		})
 	}
 }
