@@ -78,12 +78,20 @@ func (c *checker) printMissingColumns() {
 		c.printLine("No response time was recognized for most answers, so response times are unknown. To supply them, add " +
 			"--column=answer_time=NAME or --column=response_time=NAME.")
 	}
-	if !c.table.HasFallbacks {
+	switch {
+	case c.table.HasFallbacks:
+	case c.hasColumn("fallback") || c.hasColumn("intent"):
+		c.printLine("No fallbacks were recognized in their column, so the fallback rate is unknown.")
+	default:
 		c.printLine("No column was recognized for fallbacks, so the fallback rate is unknown. To supply them, add --column=fallback=NAME.")
 	}
-	if !slices.ContainsFunc(c.table.Columns, func(column chatlog.Column) bool { return column.Meaning == "handover" }) {
+	if !c.hasColumn("handover") {
 		c.printLine("No column was recognized for handovers, so the handover rate is unknown. To supply them, add --column=handover=NAME.")
 	}
+}
+
+func (c *checker) hasColumn(meaning string) bool {
+	return slices.ContainsFunc(c.table.Columns, func(column chatlog.Column) bool { return column.Meaning == meaning })
 }
 
 // tableTotals returns the last line of the output for a table.
