@@ -29,7 +29,7 @@ func TestCommandsDoNotReportWhatTheLayoutDictates(t *testing.T) {
 		"why BotChatsAbandoned":                        {"This KPI is unknown, because every row has an answer"},
 		"why BotChatsAbandoned --format=json":          {`"rate": null`, `"unknown_reason": "every row has an answer`},
 		"why BotChatsAbandoned --column=handover=next": {"Overall, 0% of 720 chats"},
-		"verdict --from=2026-03-04 --format=json":      {`"not_measured":["Containment rate",`, "The containment rate is unknown"},
+		"verdict --from=2026-03-04 --format=json":      {`"Containment rate","Chats that end after one message"],"doubts"`, `"Containment rate" is unknown`},
 		"check":  {"No column was recognized for handovers"},
 		"replay": {`bot_chats_outcome_total{bot="shop",channel="web",outcome="contained"} 720`},
 	} {
@@ -47,4 +47,11 @@ func TestLastLineAfterATextReportPointsToItsWarnings(t *testing.T) {
 	command := "report " + writeAnsweredQuestions(t)
 	require.Regexp(t, `(?s)^WARNINGS ABOUT THE INPUT\n.*! .*See the 1 warning at its top\.\n$`, transcript(t, command))
 	require.NotContains(t, transcript(t, command+" --format=json"), "at its top")
+}
+
+func TestWhyDoesNotCountMessagesPerChatIfRowsAreChats(t *testing.T) {
+	code, out, _ := runProgram(t, "", "why", "Chats that end after one message", writeAnsweredQuestions(t))
+	require.Zero(t, code)
+	require.Equal(t, "This KPI is unknown, because each row counts as one chat and no column was recognized for chat IDs. "+
+		"If a column has this data, add --column chat=NAME.\n", out)
 }

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -46,25 +47,58 @@ func (p *eventInput) whyOutcomesAreUnknown() (string, error) {
 	return log.Explain(&collectors.Signal{HiddenBy: collectors.AlwaysAnswered}), nil
 }
 
-// hideUnknownContainment lists the containment rate as not measured if the layout of a chat log dictates it. The verdict
-// stays the same, because the other KPIs can still be compared.
-func (p *eventInput) hideUnknownContainment(r *verdict.Result) error {
-	reason, err := p.whyOutcomesAreUnknown()
-	if err != nil || reason == "" {
-		return err
-	}
-	p.std.Warn("The containment rate is unknown, because " + reason)
-	hide := func(c *verdict.Comparison) {
-		name := collectors.Containment.Name
-		i := slices.IndexFunc(c.KPIs, func(k verdict.Change) bool { return k.Name == name && !isWorse(k) })
-		if i >= 0 { // The slices are copied, because a single bot shares them with the total.
-			c.KPIs = slices.Delete(slices.Clone(c.KPIs), i, i+1)
-			c.NotMeasured = append([]string{name}, c.NotMeasured...)
+// whyLayoutDictates returns the reason if the layout of a chat log dictates the KPI with the given name, and "" otherwise.
+func (p *eventInput) whyLayoutDictates(kpi string) (string, error) {
+	log := p.describeChatLog()
+	switch kpi {
+	case collectors.Containment.Name:
+		return p.whyOutcomesAreUnknown()
+	case chats.SingleMessageRate.Name, chats.BotMessagesPerChat.Name, chats.RepeatedRate.Name:
+		if log != nil && log.RowsAreChats {
+			return log.Explain(&collectors.Signal{Name: "chat IDs", Columns: []string{"chat"}, HiddenBy: collectors.RowsAreChats}), nil
 		}
 	}
-	hide(&r.Comparison)
-	for i := range r.Bots {
-		hide(&r.Bots[i].Comparison)
+	return "", nil
+}
+
+// whyResultIsUnknown returns the reason if the layout of a chat log dictates the result of the why command, and "" otherwise.
+func (p *eventInput) whyResultIsUnknown(r *whyResult) (string, error) {
+	switch {
+	case !r.question.AboutOutcomes():
+		return p.whyLayoutDictates(r.question.Name())
+	case r.overall().Bad > 0: // A chat can still fail if its answer is very late.
+		return "", nil
+	default:
+		return p.whyOutcomesAreUnknown()
+	}
+}
+
+// hideDictatedKPIs lists the KPIs that the layout of a chat log dictates as not measured. The verdict stays the same,
+// because the other KPIs can still be compared.
+func (p *eventInput) hideDictatedKPIs(r *verdict.Result) error {
+	for _, kpi := range []string{collectors.Containment.Name, chats.SingleMessageRate.Name} {
+		reason, err := p.whyLayoutDictates(kpi)
+		if err != nil {
+			return err
+		}
+		if reason == "" {
+			continue
+		}
+		p.std.Warn(fmt.Sprintf("The KPI %q is unknown, because %s", kpi, reason))
+		markNotMeasured(&r.Comparison, kpi)
+		for i := range r.Bots {
+			markNotMeasured(&r.Bots[i].Comparison, kpi)
+		}
 	}
 	return nil
+}
+
+// markNotMeasured moves a KPI to c.NotMeasured, unless it has decided the verdict. It copies the slices, because
+// comparisons can share them.
+func markNotMeasured(c *verdict.Comparison, kpi string) {
+	i := slices.IndexFunc(c.KPIs, func(k verdict.Change) bool { return k.Name == kpi && !isWorse(k) })
+	if i >= 0 {
+		c.KPIs = slices.Delete(slices.Clone(c.KPIs), i, i+1)
+		c.NotMeasured = append(slices.Clone(c.NotMeasured), kpi)
+	}
 }

@@ -88,5 +88,5 @@ func (p *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdi
 	if r.Since.After(stored.To) {
 		fmt.Fprintf(p.std.Err, "There are no events after the release. The available events are %s.\n", stored)
 	}
-	return r, p.hideUnknownContainment(r)
+	return r, p.hideDictatedKPIs(r)
 }

@@ -99,11 +99,9 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 			result.excludedAfter = judgedUntil
 		}
 		result.fromRelease = result.release != nil && result.release.At.Sub(span.From).Abs() < time.Minute
-		if result.question.AboutOutcomes() && result.overall().Bad == 0 {
-			result.unknownReason, err = p.whyOutcomesAreUnknown()
-			if err != nil {
-				return 1, err
-			}
+		result.unknownReason, err = p.whyResultIsUnknown(&result)
+		if err != nil {
+			return 1, err
 		}
 		if format == "json" {
 			result.writeWeighting(std.Err)
