@@ -111,7 +111,7 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 		if c.groupingDots {
 			note = strings.TrimPrefix(note+"; dots separate thousands", "; ")
 		}
-	case colDate, colRole, colText, colQuestion, colAnswer, colMessageID, colKind:
+	case colDate, colRole, colText, colQuestion, colAnswer, colMessageID, colKind, colHandover, colFallback:
 		return "", true
 	default:
 	}
