@@ -9,6 +9,7 @@ import (
 	"strconv"
 	"strings"
 	"time"
+	"unicode"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
@@ -31,6 +32,18 @@ func cleanName(cell string) string {
 func looksLikeSentence(v string) bool {
 	spaces := strings.Count(v, " ")
 	return spaces >= 3 || strings.ContainsAny(v, "?!\n") || spaces > 0 && strings.HasSuffix(v, ".")
+}
+
+// mayBePersonal reports whether a value that should be a label looks like a message, an address or an ID.
+func mayBePersonal(v string) bool {
+	const maxDigits = 2 // as in "participant1"
+	digits := 0
+	for _, r := range v {
+		if unicode.IsDigit(r) {
+			digits++
+		}
+	}
+	return digits > maxDigits || strings.Contains(v, "@") || looksLikeSentence(v)
 }
 
 var booleans = words(map[bool]string{true: "true t yes y 1 1.0 wahr vrai", false: "false f no n 0 0.0 falsch faux"})

@@ -47,12 +47,6 @@ func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	if err := scanAll(ctx, r, s); err != nil {
 		return nil, err
 	}
-	replies, undated := r.Replies()
-	l.tolerant = l.tolerant || replies > 0
-	if undated > 0 {
-		l.warn("%d of %d nested replies have no time. They get the time of the message that they answer, and count as immediate.",
-			undated, replies)
-	}
 	log := &Log{Summary: Summary{Format: r.Format(), Rows: s.rows, Skipped: map[string]int{}}}
 	for reason, n := range r.Skipped() {
 		log.Summary.Rows += n

@@ -199,7 +199,7 @@ func (c *converter) countSkipped(reason string, e *entry) {
 	case skipNoText:
 		isLost = !e.is(isUnknownKind) && e.input != event.InputButton
 	case skipEmptyPair:
-		isLost = e.rating == 0 && e.score == 0
+		isLost = e.timeCell != "" && e.rating == 0 && e.score == 0
 	case skipNoTime:
 		c.firstWithoutTime = cmp.Or(c.firstWithoutTime, e.line)
 	}

@@ -127,6 +127,10 @@ func addWarnings(c *converter, a *assembler) {
 		c.warn("No column identifies the chat or the user, so each row counts as one chat. " +
 			"If there is such a column, add --column chat=NAME.")
 	}
+	if c.undatedReplies > 0 {
+		c.warn("%d of %d nested replies have no time. They get the time of the previous message, and count as immediate.",
+			c.undatedReplies, c.replies)
+	}
 	c.warnAboutUnusedOutcomes()
 	c.warnAboutUnusedSkips()
 	if exceeds(a.earlyAnswers, a.answers, maxLostShare) && a.timedAnswers > 0 {

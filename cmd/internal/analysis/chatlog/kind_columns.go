@@ -73,10 +73,10 @@ func (c *kindColumn) parse(cell string) kindValue {
 // quotable reports whether a value may be shown. An unknown value could be message text from a wrongly chosen column.
 func (c *kindColumn) quotable(v *kindValue) bool {
 	switch {
-	case v.kind != kindUnknown:
+	case mayBePersonal(v.value):
+		return false
+	case v.kind != kindUnknown, v.rows > 1:
 		return true
-	case v.rows > 1:
-		return !looksLikeSentence(v.value)
 	}
 	return kindNames.has(c.column) && isPlain(v.value)
 }
@@ -171,27 +171,4 @@ func (s *scanner) warnAboutUnusedSkips() {
 			s.warn("No row has the role or kind %s, which --role skips. If a column has this value, add --column kind=NAME.", display(key))
 		}
 	}
-}
-
-// findHidden finds the columns that mark the rows which the user never saw.
-func (l *layout) findHidden(candidates []*column) {
-	for _, c := range candidates {
-		if l.given[colHidden] || c.used || c.outer || c.filled() && !c.mostly(isBool) {
-			continue
-		}
-		// On the messages of users, "internal" marks the company's own staff.
-		marksNotes := internalNames.has(c) && l.roles != nil && !l.isTrueForUsers(c)
-		if marksNotes || hiddenNames.has(c) || visibleNames.has(c) {
-			l.use(colHidden, c)
-		}
-	}
-}
-
-func (l *layout) isTrueForUsers(c *column) bool {
-	for _, row := range l.userRows() {
-		if isSet(c.cell(row)) {
-			return true
-		}
-	}
-	return false
 }

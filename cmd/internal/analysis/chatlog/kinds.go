@@ -23,20 +23,20 @@ const (
 var notMessages = "system systemmessage systemprompt event activity note privatenote internalnote debug trace telemetry heartbeat " +
 	"feedback rating csat reaction messagereaction reasoning thinking thought thoughts tool function " +
 	"click pageview productview impression navigation scroll typing typingindicator readreceipt deliveryreceipt " +
-	"join joined leave left conversationupdate endofconversation " +
+	"join joined leave addtocart retrieval websearchcall debugtrace conversationupdate endofconversation " +
 	compounds("tool function", "call calls use result results response output return message calloutput") +
 	compounds("member user agent visitor participant channel group", "join leave left added removed") +
 	compounds("session chat conversation widget typing", "start started end ended open opened close closed stop reset")
 
 // actionWords end the kinds that describe what somebody did, such as "link_click".
-var actionWords = []string{"click", "clicked", "viewed", "joined", "typing", "trace"}
+var actionWords = []string{"click", "clicked", "viewed", "joined", "typing"}
 
 var kinds = words(map[kind]string{
 	kindText:   "text comment message msg chatmsg markdown speak incoming outgoing",
 	kindButton: "button choice quickreply postback intent",
 	kindVoice:  "voice audio",
 	kindMedia:  "image photo file chatfile video attachment document sticker location card cardv2 carousel visual",
-	kindInternal: notMessages + "visit log hidden internal " +
+	kindInternal: notMessages + "visit log hidden " +
 		wordsOfExports(func(e exports.Export) string { return e.StepKinds }),
 })
 
@@ -48,14 +48,10 @@ func parseKind(cell string) kind {
 		return known
 	}
 	parts := splitWords(cell)
-	last := len(parts) - 1
-	if last < 1 || !slices.Contains(actionWords, parts[last]) {
-		return kindUnknown
+	if len(parts) > 1 && (parts[0] == "tool" || slices.Contains(actionWords, parts[len(parts)-1])) {
+		return kindInternal
 	}
-	if kinds[strings.Join(parts[:last], "")] == kindButton {
-		return kindUnknown // a click on a button is a message if the bot answers it, which only the result shows
-	}
-	return kindInternal
+	return kindUnknown
 }
 
 func isKnownKind(cell string) bool { return parseKind(cell) != kindUnknown }

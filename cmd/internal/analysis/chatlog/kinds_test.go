@@ -34,6 +34,8 @@ func TestValuesThatOnlyResembleKindsSkipNothing(t *testing.T) {
 	for name, table := range map[string]string{
 		"every row is an event":  chatTable("role,type", "user,event bot,event"),
 		"a user from the staff":  chatTable("role,internal", "user,true bot,true"),
+		"a bot as the system":    chatTable("role,is_system", "user,false bot,true"),
+		"a direction":            chatTable("To/From", "incoming outgoing"),
 		"an answered button":     chatTable("role,type", "user,button_click bot,text"),
 		"an answered question":   chatTable("question,answer,type", "a,a,feedback ,,other"),
 		"a column without kinds": chatTable("role,source", "user,web bot,tool"),

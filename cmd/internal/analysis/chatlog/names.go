@@ -1,6 +1,7 @@
 package chatlog
 
 import (
+	"slices"
 	"strings"
 	"unicode"
 
@@ -29,6 +30,11 @@ func splitWords(name string) []string {
 		spaced.WriteRune(unicode.ToLower(r))
 	}
 	return strings.FieldsFunc(spaced.String(), func(r rune) bool { return !unicode.IsLetter(r) })
+}
+
+// hasWord reports whether any word of a name is among the wanted words.
+func hasWord(name string, wanted ...string) bool {
+	return slices.ContainsFunc(splitWords(name), func(word string) bool { return slices.Contains(wanted, word) })
 }
 
 // narrow replaces the full-width letters, digits and punctuation of East Asian text with their ASCII forms.
@@ -140,12 +146,12 @@ var (
 	mediaObjectNames = ranked("attachment sticker image photo share")
 	toolCallNames    = ranked("toolcalls toolcall functioncall toolinvocations toolname")
 
-	kindNames = ranked("=type =kind =subtype =event =visibility =contentcontenttype " +
-		compounds("=message =msg =event =activity =content =entry =item =record =row =log =part =data =payload =interaction =action", "type kind"))
+	kindNames = ranked("=type =kind =subtype =event =visibility =contentcontenttype =metadatatype " +
+		compounds("=message =msg =event =activity =content =entry =item =record =row =log =part =data =payload =interaction", "type kind"))
 	hiddenNames = ranked("=hidden =ishidden metadatahidden metahidden metadataishidden isvisuallyhiddenfromconversation hiddenfromuser " +
-		"=ismeta =issystem")
+		"=ismeta =isevent")
 	visibleNames  = ranked("=visible =isvisible metadatavisible visibletouser isvisibletouser uservisible")
-	internalNames = ranked("=internal =isinternal")
+	internalNames = ranked("=internal =isinternal =issystem")
 
 	questionNames = ranked(
 		compounds("user human customer visitor", "message msg question input query prompt text utterance request")+

@@ -11,6 +11,9 @@ type orderDetector struct {
 	recent   [1 << 14]neighbor // the previous row of recently seen chats, by hash
 	previous int64
 
+	rows, roleChanges int
+	previousRole      role
+
 	file, chat trend // of the times in the file and within chats
 	positions  trend // up if the position and the time move in the same direction
 
@@ -40,6 +43,11 @@ func (d *orderDetector) observe(chat int64, e *entry) {
 		d.file.add(cmp.Compare(e.at, d.previous))
 	}
 	d.previous = e.at
+	d.rows++
+	if e.role != d.previousRole {
+		d.roleChanges++
+	}
+	d.previousRole = e.role
 	isAnswer := e.role == roleBot || e.role == roleOperator
 	if isAnswer {
 		d.answers++
@@ -81,7 +89,10 @@ func (d *orderDetector) reversed(nested bool) bool {
 // direction returns 1 if the file lists the messages of a chat oldest first, -1 if it lists them newest first, and 0 if it has no order.
 func (d *orderDetector) direction(nested bool) int {
 	const maxExceptions = 0.1
+	const roles = 3
 	switch {
+	case d.roleChanges <= roles && d.rows > 2*roles: // the file is sorted by role
+		return 0
 	case !nested && exceeds(min(d.chat.up, d.chat.down), d.chat.up+d.chat.down, maxExceptions):
 		return 0
 	case d.reversed(nested) || d.chat.down > d.chat.up:
@@ -125,16 +136,13 @@ func isJustBefore(first role, firstAt int64, second role, secondAt int64) bool {
 
 // restoreEarlyAnswers moves each answer that is dated a moment before its question back behind that question, where the file lists it.
 func (a *assembler) restoreEarlyAnswers(chat []entry) {
-	if a.direction == 0 {
-		return
-	}
+	const maxEarlyRows = 16 // per question; keeps the time linear
 	for i := 1; i < len(chat); i++ {
 		start := i
-		for start > 0 && a.isEarlyAnswer(&chat[start-1], &chat[i]) {
+		for start > max(0, i-maxEarlyRows) && a.isEarlyAnswer(&chat[start-1], &chat[i]) {
 			start--
 		}
-		answersEarlierQuestion := start > 0 && chat[start-1].role == roleUser
-		if start == i || answersEarlierQuestion {
+		if start == i {
 			continue
 		}
 		question := chat[i]
@@ -148,5 +156,11 @@ func (a *assembler) restoreEarlyAnswers(chat []entry) {
 }
 
 func (a *assembler) isEarlyAnswer(answer, question *entry) bool {
-	return isJustBefore(answer.role, answer.at, question.role, question.at) && cmp.Compare(answer.serial, question.serial) == a.direction
+	if !isJustBefore(answer.role, answer.at, question.role, question.at) {
+		return false
+	}
+	if a.usePositions && answer.is(hasPosition) && question.is(hasPosition) {
+		return answer.position >= question.position
+	}
+	return cmp.Compare(answer.serial, question.serial) == a.direction
 }

@@ -75,6 +75,9 @@ func (r resultCheck) checkSides() {
 	if r.allRoles == nil {
 		remedy = "If the columns are wrong, add --column question=NAME or --column answer=NAME."
 	}
+	if r.summary.Skipped[skipInternal] > 0 && r.answeredChats == 0 {
+		remedy += " If skipped rows are messages, add --column kind= --column hidden=."
+	}
 	all := r.chats + r.botOnlyChats
 	switch {
 	case r.chats == 0:
@@ -173,7 +176,7 @@ func remedyFor(lost map[string]int) string {
 func (r resultCheck) checkUnusedRows() {
 	lost := maps.Clone(r.lost)
 	for reason, n := range r.summary.Skipped {
-		if rows.IsLoss(reason) {
+		if rows.IsLoss(reason, n, r.usedRows) {
 			lost[reason] = n
 		}
 	}

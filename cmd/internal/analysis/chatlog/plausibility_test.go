@@ -77,6 +77,10 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 			"an unknown subtype that is never the answer", chatTable("role,type,subtype", "user,row, bot,row,plan bot,row,"),
 			"Column subtype has an unknown kind in 1 row", "role plan=bot",
 		},
+		{
+			"a skipped kind as the only answer", chatTable("role,type", "user,text bot,end user,text bot,end user,text bot,text"),
+			"Rows of the kind end are skipped, although nothing else answers their questions", "role end=bot",
+		},
 		{"unknown kinds in a dialog", chatTable("role,type", "bot,hello user,faq bot,lookup bot,lookup"), "", ""},
 		{
 			"empty rows of users", chatTable("role,text,x", "user,,a bot,a,a user,,a bot,a,a user,a,a bot,a,a"),
@@ -167,6 +171,6 @@ func TestUnknownRolesInNestedRepliesAreNotRefused(t *testing.T) {
 		{"role": "bot", "text": "Hello"}, {"role": "secret", "text": "Hello", "ts": 1740823202}]}]`)
 	require.Equal(t, "c: user(c)@0 bot@0\n", transcript(eventsOf(t, log)))
 	require.Len(t, log.Summary.Warnings, 2)
-	require.Equal(t, "1 of 2 nested replies have no time", firstSentences(log.Summary.Warnings[:1]))
+	require.Equal(t, "1 of 2 nested replies have no time", firstSentences(log.Summary.Warnings[1:]))
 	require.NotContains(t, fmt.Sprint(log.Summary), "secret")
 }

@@ -247,8 +247,9 @@ func (l *layout) findUser() error {
 		}
 	}
 	l.findRecipient()
-	if l.column(colUser) == l.column(colRole) && l.column(colChat) == nil && l.column(colRecipient) == nil {
+	if l.roles != nil && l.column(colUser) == l.roles.column && l.column(colChat) == nil && l.column(colRecipient) == nil {
 		l.of[colUser] = nil // as the chat, the author would separate every answer from its question
+		return nil
 	}
 	if l.lacksIDs() && !l.given[colChat] && slices.ContainsFunc(l.columns, l.mayIdentifyChats) {
 		return l.refuse("cannot tell which messages belong to the same chat; add --column chat=NAME or --column user=NAME, " +

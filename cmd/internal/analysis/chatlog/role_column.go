@@ -83,7 +83,7 @@ func (l *layout) bestRoles() (best *roleTable, others []*roleTable) {
 	var recipient *roleTable
 	for _, t := range l.roleCandidates() {
 		switch {
-		case t.column.describesRecipient():
+		case t.column.describesRecipient() && t.fitness() != byDirection:
 			recipient = cmp.Or(recipient, t)
 		case best == nil:
 			best = t
@@ -107,12 +107,9 @@ func (t *roleTable) outranks(other *roleTable) bool {
 	return t.fitness() >= other.fitness() && t.rank() < other.rank()
 }
 
-// recipientWords occur in names such as "recipient.role", "to_user_id" and "replyTo.role".
-var recipientWords = []string{"to", "recipient", "recipients", "receiver", "addressee", "target", "destination"}
-
-// describesRecipient reports whether the name of c says that the column is about the other side of a message.
+// describesRecipient reports whether c is about the other side of a message, like "recipient.role" or "replyTo.role".
 func (c *column) describesRecipient() bool {
-	return !c.outer && slices.ContainsFunc(splitWords(c.name), func(word string) bool { return slices.Contains(recipientWords, word) })
+	return !c.outer && hasWord(c.name, "to", "recipient", "recipients", "receiver", "addressee", "target", "destination", "dest", "dst")
 }
 
 // warnAboutRoleColumn warns if the roles are derived from the recipients, or if an equally good column contradicts them.

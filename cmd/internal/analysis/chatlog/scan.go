@@ -22,6 +22,9 @@ type scanner struct {
 	record  []byte
 	rows    int
 
+	previous                entry
+	replies, undatedReplies int
+
 	allRoles          *roleTable // nil if each row is a question with its answer
 	times, answerTime *times.Column
 	fallbackIntents   memo[bool]
@@ -64,8 +67,12 @@ func (s *scanner) scan(row rows.Row) error {
 	s.scanTimes(row, &e, likelyRole)
 	s.scanNames(row, &e, likelyRole)
 	s.scanDetails(row, &e)
+	if row.IsReply {
+		s.completeReply(row, &e)
+	}
+	s.previous = e
 	for i, c := range s.scores {
-		if cell := c.cell(row); cell != "" {
+		if cell := c.cell(row); cell != "" && e.timeCell != "" { // a row without a time may hold the total
 			e.marks[i] = c.parsed.get(cell, parseMark)
 			c.counts[e.marks[i]]++
 			c.inUserRow[e.marks[i]] = c.inUserRow[e.marks[i]] || likelyRole == roleUser
@@ -73,6 +80,20 @@ func (s *scanner) scan(row rows.Row) error {
 	}
 	s.record = e.appendTo(s.record[:0])
 	return s.entries.Add(s.record)
+}
+
+// completeReply gives a nested reply the chat and the time of the previous row, unless it has its own.
+func (s *scanner) completeReply(row rows.Row, e *entry) {
+	s.replies++
+	s.tolerant = true
+	if s.column(colChat).cell(row) == "" {
+		e.chat = s.previous.chat
+		e.flags = e.flags&^userIsChat | s.previous.flags&userIsChat
+	}
+	if e.timeCell == "" {
+		e.timeCell = s.previous.timeCell
+		s.undatedReplies++
+	}
 }
 
 // anyCell returns the first cell of the columns that is not empty.
@@ -190,6 +211,9 @@ func (s *scanner) scanDetails(row rows.Row, e *entry) {
 		e.set(hasDelay, ok)
 	}
 	id := s.column(colMessageID).cell(row)
+	if id == "" && s.hasReplies && s.column(colTime).cell(row) != "" {
+		id = anyCell(s.of[colText], row) // an export can list a reply both in its thread and by itself
+	}
 	if id != "" {
 		e.id = hash(id) | 1
 	}

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/rows"
 )
@@ -58,16 +57,9 @@ func (c *column) publicName() string {
 	if c.nameMayBeText() {
 		return c.number()
 	}
-	const maxDigits = 2 // as in "participant1"
 	keys := strings.Split(c.name, ".")
 	for i := 1; i < len(keys); i++ {
-		digits := 0
-		for _, r := range keys[i] {
-			if unicode.IsDigit(r) {
-				digits++
-			}
-		}
-		if digits > maxDigits || strings.Contains(c.name, "@") {
+		if mayBePersonal(keys[i]) || strings.ContainsAny(c.name, "@ ") {
 			return strings.Join(keys[:i], ".") + ".*"
 		}
 	}
@@ -94,7 +86,7 @@ func (s *scanner) warnAboutUnusedOutcomes() {
 		})
 	}
 	if !s.given[colFallback] && !s.given[colIntent] && !s.filled[colFallback] && !s.filled[colIntent] {
-		suggest(colIntent, "fallbacks", func(c *column) bool { return c.hasLabel(isFallbackIntent) })
+		suggest(colIntent, "fallbacks", func(c *column) bool { return c.hasLabel(isFallbackIntent) && !hasWord(c.name, "model", "provider") })
 		suggest(colFallback, "fallbacks", func(c *column) bool { return c.isFlagNamed("fallback") })
 	}
 }
@@ -104,8 +96,8 @@ func (c *column) hasLabel(test func(string) bool) bool {
 	return slices.ContainsFunc(c.values, func(v string) bool { return len(v) <= maxKindBytes && !looksLikeSentence(v) && test(v) })
 }
 
-// isFlagNamed reports whether c is true in some rows, and has one of the parts in its name.
+// isFlagNamed reports whether c is true in some rows and false in others, and has one of the parts in its name.
 func (c *column) isFlagNamed(parts ...string) bool {
 	isNamed := slices.ContainsFunc(parts, func(part string) bool { return strings.Contains(c.keys[0], part) })
-	return isNamed && c.mostly(isBool) && slices.ContainsFunc(c.values, isSet)
+	return isNamed && c.mostly(isBool) && c.varies()
 }

@@ -56,7 +56,7 @@ var Known = []Export{
 	},
 	{
 		Name:  "Chainlit",
-		Steps: "run llm embedding retrieval rerank",
+		Steps: "run llm embedding rerank",
 	},
 	{
 		Name:       "ChatGPT",

@@ -88,7 +88,7 @@ func (c *csvReader) next() (Row, error) {
 			err = c.skipBadRow(skipExtraCells, line)
 		default:
 			c.rows++
-			return Row{line, c.row[:min(len(c.row), c.width)]}, nil
+			return Row{Line: line, Cells: c.row[:min(len(c.row), c.width)]}, nil
 		}
 		if err != nil {
 			return Row{}, err

@@ -93,5 +93,5 @@ func (u *unpacker) replace(column int) (Row, error) {
 	u.cells = append(u.cells[:0], u.row.Cells...)
 	u.cells[column] = ""
 	u.cells = u.json.flush(u.cells)
-	return Row{u.row.Line, u.cells}, u.json.err
+	return Row{Line: u.row.Line, Cells: u.cells}, u.json.err
 }

@@ -50,9 +50,8 @@ type pendingRow struct {
 	chat    int32 // -1 for a row that is not nested
 	replies int32 // the list of replies in the message, or -1
 	wrapped bool  // the parent of the message has further values about it
-
-	time, chatID int32            // the members that a reply inherits, or 0
-	opening      *exports.Opening // set if the message is stored in the chat itself
+	isReply bool
+	opening *exports.Opening // set if the message is stored in the chat itself
 }
 
 // span locates a cell in jsonReader.values.
@@ -249,7 +248,6 @@ func (j *jsonReader) row(p pendingRow) (Row, error) {
 	}
 	j.path = j.path[:0]
 	j.addMembers(p.message, p.replies, false)
-	j.addInherited(p)
 	if p.wrapped {
 		j.addWrapper(p.message)
 	}
@@ -260,12 +258,12 @@ func (j *jsonReader) row(p pendingRow) (Row, error) {
 		j.addText(rule.KindKey, rule.Kind)
 	}
 	j.cells = j.flush(append(j.cells[:0], j.chatCells...))
-	return Row{j.line, j.cells}, j.err
+	return Row{Line: j.line, Cells: j.cells, IsReply: p.isReply}, j.err
 }
 
 // addWrapper adds the values next to a wrapped message, such as its rating.
 func (j *jsonReader) addWrapper(message int32) {
-	j.path = j.path[:0]
+	j.path = append(j.path[:0], "wrapper."...)
 	j.addMembers(j.nodes[message].parent, message, false)
 }
 

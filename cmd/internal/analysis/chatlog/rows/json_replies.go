@@ -1,5 +1,7 @@
 package rows
 
+import "bytes"
+
 // queueMessage queues a message, followed by the replies that are nested in it at any depth.
 func (j *jsonReader) queueMessage(p pendingRow) {
 	p.replies = j.replies(p.message)
@@ -7,74 +9,64 @@ func (j *jsonReader) queueMessage(p pendingRow) {
 	if p.replies < 0 {
 		return
 	}
-	inherited := pendingRow{chat: p.chat, time: p.time, chatID: p.chatID}
-	if own := j.firstValue(p.message, timeKey); own > 0 {
-		inherited.time = own
-	}
-	if own := j.firstValue(p.message, chatIDKey); own > 0 {
-		inherited.chatID = own
-	}
 	for element := range j.children(p.replies) {
 		if j.kind(element) != '{' {
 			j.skipped[skipNotObject]++
 			continue
 		}
-		reply := inherited
-		reply.message = j.unwrap(element)
-		j.nestedReplies++
-		if reply.time > 0 && j.firstValue(reply.message, timeKey) == 0 {
-			j.undatedReplies++
-		}
-		j.queueMessage(reply)
+		j.queueMessage(pendingRow{message: j.unwrap(element), chat: p.chat, isReply: true})
 	}
 }
 
-// replies returns the list in a message that continues the chat, or -1. A message can also hold its earlier versions or its prompt, so
-// the list needs either a name such as "replies", or elements that have such a list too.
+// replies returns the list in a message that continues the chat, or -1.
 func (s *shapes) replies(message int32) int32 {
-	for list := range s.children(message) {
-		if s.kind(list) != '[' || !s.hasChildren(list) || s.kind(list+1) != '{' {
+	for member := range s.children(message) {
+		if s.holdsReplies(member, message) {
+			return member
+		}
+		if s.kind(member) != '{' || !s.keyTraits(member).has(repliesKey) {
 			continue
 		}
-		reply := s.unwrap(list + 1)
-		name := s.keyTraits(list)
-		isRecursive := !name.has(detailKey) && s.member(reply, string(s.key(list))) >= 0
-		mayHoldReplies := name.has(repliesKey) || isRecursive
-		if !mayHoldReplies || !s.traitsOf(reply).isReply() {
-			continue
+		for inner := range s.children(member) { // as in "thread.replies"
+			if s.holdsReplies(inner, message) {
+				return inner
+			}
 		}
-		if !s.traitsOf(message).has(speakerKey | typeKey) {
-			return -1 // a question with a list of answers
-		}
-		return list
 	}
 	return -1
+}
+
+// holdsReplies reports whether list has replies to a message. A message can also hold its drafts or its prompt, so the list needs either
+// a name such as "replies", or elements that have such a list too.
+func (s *shapes) holdsReplies(list, message int32) bool {
+	if s.kind(list) != '[' || !s.hasChildren(list) || s.kind(list+1) != '{' {
+		return false
+	}
+	reply := s.unwrap(list + 1)
+	if !s.traitsOf(reply).isReply() || !s.traitsOf(message).has(speakerKey|typeKey) {
+		return false
+	}
+	name := s.keyTraits(list)
+	switch {
+	case name.has(repliesKey), s.nodes[list].parent != message:
+		return true
+	case name.has(responsesKey):
+		return !bytes.Equal(s.speaker(reply), s.speaker(message))
+	}
+	return !name.has(detailKey) && s.member(reply, string(s.key(list))) >= 0
+}
+
+// speaker returns the JSON value that says who wrote a message, or nil.
+func (s *shapes) speaker(message int32) []byte {
+	for member := range s.children(message) {
+		if s.keyTraits(member).has(speakerKey) {
+			return s.raw(member)
+		}
+	}
+	return nil
 }
 
 // isReply reports whether an object in a message is a message too, rather than a block of its content.
 func (t traits) isReply() bool {
 	return t.isMessage() || t.has(textKey) && t.has(typeKey) && t.has(timeKey)
-}
-
-// maxInheritedBytes limits a value that is copied to every reply.
-const maxInheritedBytes = 256
-
-// firstValue returns the first member of an object that has the trait and a short value, or 0.
-func (s *shapes) firstValue(object int32, trait traits) int32 {
-	for member := range s.children(object) {
-		if s.keyTraits(member).has(trait) && s.kind(member) != 'n' && len(s.raw(member)) <= maxInheritedBytes {
-			return member
-		}
-	}
-	return 0
-}
-
-// addInherited gives a reply the time and the chat ID of the message that it answers, unless the reply has its own.
-func (j *jsonReader) addInherited(p pendingRow) {
-	for _, member := range []int32{p.time, p.chatID} {
-		if member > 0 {
-			j.path = append(j.path[:0], j.key(member)...)
-			j.addValue(j.untyped(member), false)
-		}
-	}
 }

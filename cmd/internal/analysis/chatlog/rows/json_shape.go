@@ -86,7 +86,7 @@ func (s *shapes) isWrappedMessage(member int32) bool {
 	if string(s.key(member)) == "message" {
 		return s.kind(member) == 'n' || own.has(timeKey) // the root of a tree of replies has no message
 	}
-	isHalfOfTurn := s.keyTraits(member).has(questionKey | userKey)
+	isHalfOfTurn := s.keyTraits(member).has(questionKey|userKey) && !own.isMessage()
 	return own.has(timeKey) && own.isReply() && !isHalfOfTurn
 }
 

@@ -37,8 +37,11 @@ const (
 	skipEmptyChat      = "chat without messages"
 )
 
-// IsLoss reports whether the rows that a Reader skips for the given reason may have been messages.
-func IsLoss(reason string) bool {
+// IsLoss reports whether the rows that a Reader skipped for a reason may have been messages, given the number of rows that were used.
+func IsLoss(reason string, skipped, used int) bool {
+	if reason == skipEmptyChat {
+		return skipped > used // then messages were probably taken for chats
+	}
 	return slices.Contains([]string{skipExtraCells, skipBrokenQuotes, skipNotObject, skipInvalidJSON, skipNoList}, reason)
 }
 
@@ -48,6 +51,8 @@ type Row struct {
 	// Cells[i] belongs to Columns()[i]. The slice may be shorter than Columns, and is valid until the next call of Next. The cells are
 	// valid UTF-8. They share the memory of the whole row, so clone a cell to keep it for long.
 	Cells []string
+	// IsReply is set for a message that is nested in an earlier row. It belongs to the same chat as the previous row.
+	IsReply bool
 }
 
 // Reader reads the rows of a table.
@@ -65,8 +70,6 @@ type table struct {
 	hasHeader bool
 	nested    bool
 	skipped   map[string]int
-
-	nestedReplies, undatedReplies int
 }
 
 // NewReader detects the layout of in, which must already be decompressed and converted from UTF-16. Text that is not valid UTF-8 is
@@ -125,9 +128,6 @@ func (r *Reader) Skipped() map[string]int { return r.skipped }
 // Nested reports whether the rows are messages nested in chats. If so, the keys of the enclosing objects are columns with the prefix
 // "chat.", and the column "chat.#" is the number of the chat in the file.
 func (r *Reader) Nested() bool { return r.nested }
-
-// Replies returns the number of rows so far that were nested in another message, and how many of them took their time from it.
-func (r *Reader) Replies() (all, undated int) { return r.nestedReplies, r.undatedReplies }
 
 func tooLargeError(what string, line int) error {
 	return fmt.Errorf("line %d: the %s is larger than the limit of %d MiB", line, what, MaxRowBytes>>20)

@@ -9,20 +9,21 @@ import (
 type traits uint16
 
 const (
-	timeKey     traits = 1 << iota
-	speakerKey         // says who wrote a message
-	typeKey            // may say who wrote a message
-	textKey            // holds the text of a message
-	questionKey        // holds the first half of a turn
-	answerKey          // holds the second half of a turn
-	userKey            // holds the first half of a turn, or names the user
-	botKey             // holds the second half of a turn, or names the bot
-	ownIDKey           // identifies the object that has it
-	chatIDKey          // identifies a chat
-	messagesKey        // names a list of messages
-	listKey            // names the results in an API response
-	detailKey          // names details of a message or chat, which are never the messages of a chat
-	repliesKey         // names the replies to a message
+	timeKey      traits = 1 << iota
+	speakerKey          // says who wrote a message
+	typeKey             // may say who wrote a message
+	textKey             // holds the text of a message
+	questionKey         // holds the first half of a turn
+	answerKey           // holds the second half of a turn
+	userKey             // holds the first half of a turn, or names the user
+	botKey              // holds the second half of a turn, or names the bot
+	ownIDKey            // identifies the object that has it
+	chatIDKey           // identifies a chat
+	messagesKey         // names a list of messages
+	listKey             // names the results in an API response
+	detailKey           // names details of a message or chat, which are never the messages of a chat
+	repliesKey          // names the replies to a message
+	responsesKey        // names the replies to a question, or the drafts of an answer
 )
 
 // vocabulary has the traits of keys, in lower case and without punctuation.
@@ -41,8 +42,9 @@ var vocabulary = func() map[string]traits {
 		chatIDKey:   "chatid conversationid sessionid threadid dialogid dialogueid",
 		messagesKey: "messages msgs events turns dialog dialogue conversation transcript history chathistory utterances logs log " +
 			"mapping conversationparts chatmessages activities exchanges interactions",
-		repliesKey: "children replies responses answers followups thread threadreplies childmessages",
-		listKey:    "data items results result rows records value values hits entries documents objects list payload",
+		repliesKey:   "children replies followups thread threadreplies childmessages",
+		responsesKey: "responses answers",
+		listKey:      "data items results result rows records value values hits entries documents objects list payload",
 		detailKey: "input inputs output outputs request response toolcalls tools functioncalls attachments files citations sources " +
 			"references observations scores spans tags labels participants members users contacts teammates admins metadata " +
 			"feedback feedbacks reactions interpretations intents entities slots errors links",
