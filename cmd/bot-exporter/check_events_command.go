@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"io"
+	"log/slog"
 	"regexp"
 	"slices"
 	"strings"
@@ -67,12 +68,12 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		cfg, err := settings.Config(std.Warn)
 		source, natsErr := broker.SourceOptions()
-		file, fileErr := flags.File()
+		file, fileErr := inputfile.New(flags, cfg, std, slog.New(slog.DiscardHandler))
 		explainer, traceErr := traceSettings(std.Warn)
-		switch err = errors.Join(err, natsErr, traceErr); {
+		switch err = errors.Join(err, natsErr, fileErr, traceErr); {
 		case err != nil:
 			return 2, err
-		case fileErr != nil || *live == (file != ""):
+		case *live == (file != nil):
 			return 2, errors.New("expected exactly one input: a file, - for standard input, or --nats")
 		case *follow != 0 && !*live:
 			return 2, errors.New("--follow requires --nats")
@@ -81,7 +82,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 			kpis: cfg.KPIs, filter: eventFilter{bot: flags.Bot, channel: flags.Channel}}
 		var spanErr error
 		c.filter.span, spanErr = analysis.SelectedTimeRange(flags, cfg.KPIs.Session.Location)
-		c.chatLog, err = inputfile.ChatLogOptions(flags, file, cfg.KPIs.Session.Location)
+		_, err = inputfile.ChatLogOptions(flags, "", cfg.KPIs.Session.Location) // Invalid flags are an error with --nats, too.
 		if err = errors.Join(err, spanErr); err != nil {
 			return 2, err
 		}
@@ -94,7 +95,7 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 				if *live {
 					return c.checkStream(ctx, broker.ConnectionConfig("bot-exporter-check", nil), source, *last, *follow)
 				}
-				return c.checkInput(ctx, file, std)
+				return c.checkFile(ctx, file, std.Err)
 			})
 		})
 		if err != nil {
@@ -119,8 +120,7 @@ type checker struct {
 	hasAdvisoryHint         bool
 	filter                  eventFilter
 	kpis                    collectors.Config
-	writeErr                error // the first failure to write to out
-	chatLog                 chatlog.Options
+	writeErr                error            // the first failure to write to out
 	table                   *chatlog.Summary // nil unless the input is a table of messages
 	plainTextErr            error            // explains a file that looks like plain text; nil once an event is valid
 

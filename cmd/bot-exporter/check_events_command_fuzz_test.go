@@ -8,10 +8,13 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/alecthomas/kingpin/v2"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/inputfile"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -22,9 +25,12 @@ import (
 func checkText(text string) (*checker, error) {
 	cfg := config.Defaults()
 	c := &checker{Linter: lint.New(cfg.Events), out: io.Discard, kpis: cfg.KPIs, explainer: explain.New(cfg.KPIs), explainEach: true, seen: emptypanels.New(), patternCounts: map[string]int{}}
-	in, err := textOrTraces(strings.NewReader(text))
+	app := kingpin.New("", "")
+	flags := cli.AddAnalysisFlags(app.Command("check", ""), cli.AnalysisCommand{})
+	kingpin.MustParse(app.Parse([]string{"check", "-"}))
+	file, err := inputfile.New(flags, cfg, cli.Stdio{In: strings.NewReader(text)}, nil)
 	if err == nil {
-		err = c.checkFile(context.Background(), "-", in)
+		err = c.checkFile(context.Background(), file, io.Discard)
 	}
 	c.printSummary()
 	return c, err

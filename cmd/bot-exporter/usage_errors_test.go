@@ -117,7 +117,7 @@ func TestEveryUsageError(t *testing.T) {
 		"demo --nats.embedded.address=x":                          `--nats.embedded.address=x must be host:port`,
 
 		"check":                           `expected exactly one input: a file, - for standard input, or --nats`,
-		"check a b":                       `expected exactly one input: a file, - for standard input, or --nats`,
+		"check a b":                       `more than one input file given; pass a single file, either as an argument or with --events`,
 		"check --nats a":                  `expected exactly one input: a file, - for standard input, or --nats`,
 		"check --follow=1s -":             `--follow requires --nats`,
 		"partitions --count=0":            `--count=0 must be at least 1`,

@@ -146,9 +146,9 @@ func checkHasEvents(file *inputfile.File, read count.Result, set *collectors.Set
 	case read.Messages == 0:
 		return fmt.Errorf("%s contains no events", inputfile.DisplayName(file.Name))
 	case allRejected(set):
-		return cmp.Or(file.Text.Explain(file.Name),
+		return cmp.Or(file.PlainTextError(),
 			fmt.Errorf(`%s has no valid events (%d rejected); to see why, run "bot-exporter check --explain %s"`,
-				inputfile.DisplayName(file.Name), read.Messages, file.Name))
+				inputfile.DisplayName(file.Name), read.Messages, cli.ShellQuote(file.Name)))
 	}
 	return nil
 }

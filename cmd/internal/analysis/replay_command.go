@@ -70,10 +70,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil || file.Log != nil { // the summary of a chat log has been printed already
 			return 0, err
 		}
-		rejected := uint64(0)
-		for _, n := range result.Rejected {
-			rejected += n
-		}
+		rejected := result.Messages - result.Valid()
 		fmt.Fprintf(std.Err, "Read %s, rejected %d.\n", cli.Plural(int(result.Messages), "event"), rejected)
 		reasons := make([]event.Reason, 0, len(result.Rejected))
 		for r := range result.Rejected {

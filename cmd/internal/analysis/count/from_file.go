@@ -4,9 +4,7 @@
 package count
 
 import (
-	"bufio"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 
@@ -16,7 +14,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
 
 // Result summarizes the messages that File read.
@@ -28,8 +25,14 @@ type Result struct {
 	TempFileErr error
 }
 
-var errTraces = errors.New(`the input contains OpenTelemetry traces, but this command reads only events; to inspect the traces, run ` +
-	`"bot-exporter check" on them, and to count them, send them to the receiver`)
+// Valid returns the number of messages that were not rejected.
+func (r Result) Valid() uint64 {
+	valid := r.Messages
+	for _, n := range r.Rejected {
+		valid -= n
+	}
+	return valid
+}
 
 // Applier receives messages. It is usually a *collectors.Set.
 type Applier interface {
@@ -48,40 +51,30 @@ const (
 )
 
 // File applies the messages in a file to set as if they came from a stream. It accepts every format
-// that package eventfile reads, and eventfile.Clock assigns the stored times. It fails if the file
-// contains traces instead of events.
+// that package eventfile reads, and eventfile.Clock assigns the stored times.
 func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, order Order) (Result, error) {
 	result := Result{Rejected: map[event.Reason]uint64{}}
-	buffered := bufio.NewReader(in)
-	begin, err := buffered.Peek(buffered.Size())
-	if err != nil && !errors.Is(err, io.EOF) {
-		return result, fmt.Errorf("read events: %w", err)
-	}
-	onlyTraces := span.IsTraces(begin)
 	var applied sequence
 	apply := func(stored int64, e *event.Event, reject *event.Reject) {
 		result.Messages++
 		if reject != nil {
 			result.Rejected[reject.Reason]++
 		} else {
-			onlyTraces = false
 			applied.observe(stored, e)
 		}
 		set.Apply(stored, e, reject)
 	}
 	var clock eventfile.Clock
+	var err error
 	if order == FileOrder {
-		err = eventfile.Decode(buffered, event.NewDecoder(cfg.Events), &clock, func(m *eventfile.Decoded) error {
+		err = eventfile.Decode(in, event.NewDecoder(cfg.Events), &clock, func(m *eventfile.Decoded) error {
 			apply(m.Stored, &m.Event, m.Reject)
 			return nil
 		})
 	} else {
 		sorter := eventSorter{cfg: cfg.Events, sorter: spool.Sorter{MemoryFallback: true}}
-		order, err = applySorted(ctx, &sorter, buffered, &clock, apply)
+		order, err = applySorted(ctx, &sorter, in, &clock, apply)
 		result.TempFileErr = sorter.tempFileErr
-	}
-	if onlyTraces {
-		return result, errTraces
 	}
 	if err != nil {
 		return result, fmt.Errorf("read events: %w", err)

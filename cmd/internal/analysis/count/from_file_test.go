@@ -63,15 +63,3 @@ func TestFileCountsRejectedMessagesAndWarnsAboutTimes(t *testing.T) {
 	_, err = File(t.Context(), cfg, set, iotest.ErrReader(errors.New("disk broken")), FileOrder)
 	require.EqualError(t, err, "read events: disk broken")
 }
-
-func TestFileOfTracesIsNamedAsSuch(t *testing.T) {
-	const spans = `{"resourceSpans": []}` + "\n"
-	const valid = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.custom","data":{"bot":"b","channel":"web","event":"sale"}}`
-	for file, want := range map[string]error{
-		spans: errTraces, `{"resourceMetrics": []}` + "\n" + spans: errTraces, "\n\x02\x12\x00": errTraces, spans + valid: nil, "{}": nil,
-	} {
-		cfg := config.Defaults()
-		_, err := File(t.Context(), cfg, collectors.New(cfg.KPIs), strings.NewReader(file), FileOrder)
-		require.ErrorIs(t, err, want, "%q", file)
-	}
-}

@@ -1,5 +1,5 @@
-// Package inputfile opens the file that an analysis command reads. The file holds either events or
-// a chat log, and the package tells them apart by their content.
+// Package inputfile opens the file that an analysis command reads. The file holds events, a chat log
+// or traces, and the package tells them apart by their content.
 package inputfile
 
 import (
@@ -17,23 +17,19 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/rows"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/times"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
-
-// DetectionBytes is how much of a file is examined to tell events from a chat log.
-const DetectionBytes = 64 << 10
 
 // File is an input file, which is opened when it is first needed.
 type File struct {
-	Name string       // "-" for standard input
-	Log  *chatlog.Log // the content of a chat log; nil for an event file, and before Open
-	Text TextKind     // set by Open
+	Name  string       // "-" for standard input
+	Log   *chatlog.Log // the content of a chat log; nil for any other file, and before Open
+	Kind  Kind         // set by Open
+	Quiet bool         // keeps Open from printing anything
 
 	cfg     config.Config
 	options chatlog.Options
@@ -41,7 +37,9 @@ type File struct {
 	logger  *slog.Logger // receives the progress if standard error is not a terminal
 
 	input       io.Closer
-	unread      *bufio.Reader // the text of an event file; nil once it has been read
+	unread      *bufio.Reader // the events or traces; nil once Apply has read them
+	text        textKind
+	binary      bool // the file has traces that are not text
 	done, total atomic.Uint64
 
 	warnedOfTempFile bool
@@ -93,27 +91,18 @@ func DisplayName(file string) string {
 	return file
 }
 
-// Open opens the file, unless it is open already. If it is a chat log, Open reads all of it and prints on standard error how
-// it was read.
+// Open opens and classifies the file, unless it is open already. If it is a chat log, Open reads all of it and prints on standard
+// error how it was read.
 func (f *File) Open(ctx context.Context) error {
 	if f.input != nil {
 		return nil
 	}
-	if err := f.openText(ctx); err != nil {
+	if err := f.openContent(ctx); err != nil {
 		return err
 	}
-	prefix, err := f.unread.Peek(DetectionBytes)
-	if err != nil && !errors.Is(err, io.EOF) {
+	err := f.classify(ctx)
+	if err != nil || f.Log == nil || f.Quiet {
 		return err
-	}
-	if f.Text = DetectText(prefix); !rows.IsTable(prefix) {
-		return nil
-	}
-	stop := f.showProgress("reading the chat log")
-	f.Log, err = chatlog.Read(ctx, f.unread, f.options)
-	stop()
-	if err != nil {
-		return f.Text.ChatLogError(f.Name, err)
 	}
 	for _, line := range f.Log.Summary.Lines() {
 		fmt.Fprintln(f.std.Err, line)
@@ -124,18 +113,34 @@ func (f *File) Open(ctx context.Context) error {
 	return nil
 }
 
-func (f *File) openText(ctx context.Context) error {
+func (f *File) readChatLog(ctx context.Context, in io.Reader) error {
+	if !f.Quiet {
+		defer f.ShowProgress("reading the chat log")()
+	}
+	log, err := chatlog.Read(ctx, in, f.options)
+	if err != nil {
+		return f.text.chatLogError(f.Name, err)
+	}
+	f.Kind = ChatLog
+	f.Log = log
+	return nil
+}
+
+// Content returns the events or traces of an open file, for a caller that reads them instead of calling Apply.
+func (f *File) Content() io.Reader { return f.unread }
+
+func (f *File) openContent(ctx context.Context) error {
 	f.done.Store(0)
 	if info, err := os.Stat(f.Name); err == nil && info.Mode().IsRegular() {
 		f.total.Store(uint64(info.Size()))
 	}
 	input, err := cli.OpenInput(ctx, f.Name, f.std.In, func(raw io.Reader) (io.Reader, error) {
-		return textinput.NewReader(countingReader{raw, &f.done})
+		return decode(countingReader{raw, &f.done})
 	})
 	if err != nil {
 		return err
 	}
-	f.input, f.unread = input, bufio.NewReaderSize(input, DetectionBytes)
+	f.input, f.unread = input, bufio.NewReaderSize(input, detectionBytes)
 	return nil
 }
 
@@ -150,7 +155,8 @@ func (r countingReader) Read(p []byte) (int, error) {
 	return n, err
 }
 
-func (f *File) showProgress(task string) (stop func()) {
+// ShowProgress reports how much of the file has been processed, until stop is called.
+func (f *File) ShowProgress(task string) (stop func()) {
 	return cli.ShowProgress(f.std.Err, f.logger, task, func() (done, total uint64) {
 		if done, total = f.done.Load(), f.total.Load(); done >= total {
 			return 0, 0 // the file has been read, and the time that sorting takes is unknown
@@ -161,29 +167,40 @@ func (f *File) showProgress(task string) (stop func()) {
 
 // Repeatable reports, after Open, whether Apply can be called more than once. That is true of chat logs and of
 // regular files, but not of events from a pipe.
-func (f *File) Repeatable() bool {
-	info, err := os.Stat(f.Name)
-	return f.Log != nil || f.Name != "-" && err == nil && info.Mode().IsRegular()
+func (f *File) Repeatable() bool { return f.Log != nil || f.IsRegular() }
+
+// IsRegular reports whether the file is a regular file, rather than standard input or a pipe.
+func (f *File) IsRegular() bool { return isRegular(f.Name) }
+
+func isRegular(name string) bool {
+	info, err := os.Stat(name)
+	return name != "-" && err == nil && info.Mode().IsRegular()
 }
 
 // Apply applies the events of the file to set. A chat log is always in time order. The argument
-// order applies to an event file.
+// order applies to an event file. Apply fails for a file of traces, unless valid events follow them.
 func (f *File) Apply(ctx context.Context, set count.Applier, order count.Order) (count.Result, error) {
 	if err := f.Open(ctx); err != nil {
 		return count.Result{}, err
 	}
-	defer f.showProgress("processing events")()
+	if f.binary {
+		return count.Result{}, cli.UnreadableError{Err: f.tracesError()}
+	}
+	defer f.ShowProgress("processing events")()
 	if f.Log != nil {
 		return f.applyLog(ctx, set)
 	}
 	if f.unread == nil {
-		if err := errors.Join(f.input.Close(), f.openText(ctx)); err != nil {
+		if err := errors.Join(f.input.Close(), f.openContent(ctx)); err != nil {
 			return count.Result{}, err
 		}
 	}
 	text := f.unread
 	f.unread = nil
 	result, err := count.File(ctx, f.cfg, set, text, order)
+	if f.Kind == Traces && result.Valid() == 0 {
+		return result, f.tracesError()
+	}
 	if result.TempFileErr != nil && !f.warnedOfTempFile {
 		f.warnedOfTempFile = true
 		f.logger.Warn("failed to use a temporary file; sorted the events in memory instead", "err", result.TempFileErr)

@@ -6,12 +6,12 @@ import (
 	"regexp"
 )
 
-// TextKind tells whether an input looks like plain text, which no command can read. It only chooses the error message for an input
+// textKind tells whether an input looks like plain text, which no command can read. It only chooses the error message for an input
 // that has already failed, because valid events may follow any amount of other text.
-type TextKind uint8
+type textKind uint8
 
 const (
-	notPlainText TextKind = iota
+	notPlainText textKind = iota
 	plainText
 	transcript // a chat as a messaging app exports it
 )
@@ -25,8 +25,8 @@ var (
 		`[\pL\p{Zs}.]{0,12}(\]| [-–]) [^:\n]{1,80}: `)
 )
 
-// DetectText returns the kind of the input that starts with prefix.
-func DetectText(prefix []byte) TextKind {
+// detectText returns the kind of the input that starts with prefix.
+func detectText(prefix []byte) textKind {
 	// A transcript may start with a few notices, and its messages may quote JSON.
 	const headBytes = 1024
 	switch head := prefix[:min(len(prefix), headBytes)]; {
@@ -38,9 +38,16 @@ func DetectText(prefix []byte) TextKind {
 	return plainText
 }
 
-// Explain returns an error that says what the named file looks like and what the commands can read, without quoting the file. It returns
-// nil if the file is not plain text.
-func (k TextKind) Explain(file string) error {
+// PlainTextError returns an error that says what the open file looks like and what the commands can read, without quoting the file. It
+// returns nil if the file is not plain text.
+func (f *File) PlainTextError() error {
+	if f.Kind != Events {
+		return nil
+	}
+	return f.text.explain(f.Name)
+}
+
+func (k textKind) explain(file string) error {
 	if k == notPlainText {
 		return nil
 	}
@@ -52,11 +59,11 @@ func (k TextKind) Explain(file string) error {
 		"TSV or JSON with one row per message, and columns for the chat, the time and the sender's role)", DisplayName(file), looks)
 }
 
-// ChatLogError returns the error for a file that could not be read as a chat log. The commas of a transcript can make it resemble a
+// chatLogError returns the error for a file that could not be read as a chat log. The commas of a transcript can make it resemble a
 // table, but advice about its columns would be misleading and could quote its messages.
-func (k TextKind) ChatLogError(file string, err error) error {
+func (k textKind) chatLogError(file string, err error) error {
 	if k == transcript {
-		return k.Explain(file)
+		return k.explain(file)
 	}
 	return fmt.Errorf("failed to read the chat log %s: %w", DisplayName(file), err)
 }
