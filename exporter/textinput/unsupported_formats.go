@@ -14,6 +14,9 @@ const (
 	exportTable = "export the table as CSV"
 )
 
+// ErrZipArchive is the error for a zip archive that is not known to be a spreadsheet.
+var ErrZipArchive = unsupportedFormatError("a zip archive", expectText+"; unpack the archive, or save a workbook as CSV")
+
 // unsupportedFormats lists formats that users might mistake for supported input. The first match applies.
 var unsupportedFormats = []struct{ prefix, contains, description, remedy string }{
 	{gzipMagic, "", "compressed twice", expectText},
@@ -24,7 +27,6 @@ var unsupportedFormats = []struct{ prefix, contains, description, remedy string 
 	{zipMagic, "xl/work", "an Excel workbook", saveSheet},
 	{zipMagic, "xl/_rels", "an Excel workbook", saveSheet},
 	{zipMagic, "opendocument.spreadsheet", "an OpenDocument spreadsheet", saveSheet},
-	{zipMagic, "", "a zip archive", expectText + "; unpack the archive, or save a workbook as CSV"},
 	{"\xd0\xcf\x11\xe0", "", "an Excel workbook", saveSheet},
 	{"PAR1\x15", "", "a Parquet file", exportTable},
 	{"SQLite format 3\x00", "", "an SQLite database", exportTable},
@@ -36,6 +38,9 @@ func checkFormat(first []byte) error {
 		if bytes.HasPrefix(first, []byte(f.prefix)) && bytes.Contains(first, []byte(f.contains)) {
 			return unsupportedFormatError(f.description, f.remedy)
 		}
+	}
+	if bytes.HasPrefix(first, []byte(zipMagic)) {
+		return ErrZipArchive
 	}
 	if isBinary(first) {
 		return unsupportedFormatError("not text", expectText)

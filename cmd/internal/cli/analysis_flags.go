@@ -33,6 +33,7 @@ type AnalysisFlags struct {
 	formats []string
 
 	keepsDefault []string
+	parsed       []*kingpin.ParseElement // the command line
 }
 
 // AnalysisCommand describes what differs between the commands that have AnalysisFlags.
@@ -58,6 +59,10 @@ const InputFileHelp = "File with events or a chat log. Events are JSON objects, 
 // first.
 func AddAnalysisFlags(cmd *kingpin.CmdClause, c AnalysisCommand) *AnalysisFlags {
 	f := &AnalysisFlags{formats: c.Formats, keepsDefault: c.KeepsDefault}
+	cmd.Action(func(line *kingpin.ParseContext) error {
+		f.parsed = line.Elements
+		return nil
+	})
 	flag := func(name, placeholder, help string) *kingpin.FlagClause {
 		clause := cmd.Flag(name, help).PlaceHolder(placeholder)
 		if !slices.Contains(c.Envars, name) {
@@ -112,6 +117,14 @@ func (f *AnalysisFlags) File() (string, error) {
 		return cmp.Or(f.files[0], "-"), nil
 	}
 	return f.events, nil
+}
+
+// Files returns the file arguments and the value of --events, even if there are too many.
+func (f *AnalysisFlags) Files() []string {
+	if f.events == "" {
+		return f.files
+	}
+	return append(slices.Clone(f.files), f.events)
 }
 
 // ExplicitFormat returns the value of --format, or "" if the flag is not set.

@@ -1,6 +1,13 @@
 package cli
 
-import "github.com/bot-exporter/bot-exporter/exporter/partition"
+import (
+	"regexp"
+	"strings"
+
+	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/exporter/partition"
+)
 
 // SuggestedFlags returns the shell-quoted flags that make another command read the same file and
 // the same channel. They work in any directory. The caller chooses the bot and the period.
@@ -34,4 +41,40 @@ func (f *PartitionFlags) SuggestedFlags() []string {
 		flags = append(flags, "--nats.partition-prefix="+ShellQuote(*f.prefix))
 	}
 	return flags
+}
+
+// CommandForPipe returns the shell-quoted command line of the running command, with standard input in place of its files.
+func (f *AnalysisFlags) CommandForPipe() string {
+	words := []string{SuggestedProgram()}
+	for _, element := range f.parsed {
+		switch clause := element.Clause.(type) {
+		case *kingpin.CmdClause:
+			words = append(words, clause.FullCommand())
+		case *kingpin.ArgClause:
+			if clause.Model().Name != "file" {
+				words = append(words, ShellQuote(*element.Value))
+			}
+		case *kingpin.FlagClause:
+			flag := clause.Model()
+			// The NATS flags do not apply to a file, and their URL may contain a token.
+			if flag.Name != "events" && !strings.HasPrefix(flag.Name, "nats.") {
+				words = append(words, formatFlag(flag, *element.Value))
+			}
+		}
+	}
+	return strings.Join(append(words, "-"), " ")
+}
+
+// urlCredentials matches the user and the password in a URL.
+var urlCredentials = regexp.MustCompile(`://[^/]*@`)
+
+// formatFlag returns a flag as a shell word without credentials.
+func formatFlag(flag *kingpin.FlagModel, value string) string {
+	switch {
+	case !flag.IsBoolFlag():
+		return "--" + flag.Name + "=" + ShellQuote(urlCredentials.ReplaceAllString(value, "://"))
+	case value == "false":
+		return "--no-" + flag.Name
+	}
+	return "--" + flag.Name
 }

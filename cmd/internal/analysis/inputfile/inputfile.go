@@ -36,6 +36,8 @@ type File struct {
 	std     cli.Stdio
 	logger  *slog.Logger // receives the progress if standard error is not a terminal
 
+	commandForPipe string // see cli.AnalysisFlags.CommandForPipe
+
 	input       io.Closer
 	unread      *bufio.Reader // the events or traces; nil once Apply has read them
 	text        textKind
@@ -48,11 +50,14 @@ type File struct {
 // New returns the file that the flags select, or nil if they select none.
 func New(flags *cli.AnalysisFlags, cfg config.Config, std cli.Stdio, logger *slog.Logger) (*File, error) {
 	name, err := flags.File()
+	if err != nil {
+		return nil, explainArguments(err, flags)
+	}
 	if name == "" {
-		return nil, err
+		return nil, nil
 	}
 	options, err := ChatLogOptions(flags, name, cfg.KPIs.Session.Location)
-	return &File{Name: name, cfg: cfg, options: options, std: std, logger: logger}, err
+	return &File{Name: name, cfg: cfg, options: options, std: std, logger: logger, commandForPipe: flags.CommandForPipe()}, err
 }
 
 // ChatLogOptions returns the settings for reading the named file as a chat log.
@@ -100,9 +105,11 @@ func (f *File) Open(ctx context.Context) error {
 	if err := f.openContent(ctx); err != nil {
 		return err
 	}
-	err := f.classify(ctx)
-	if err != nil || f.Log == nil || f.Quiet {
-		return err
+	if err := f.classify(ctx); err != nil {
+		return f.explainContainer(err)
+	}
+	if f.Log == nil || f.Quiet {
+		return nil
 	}
 	for _, line := range f.Log.Summary.Lines() {
 		fmt.Fprintln(f.std.Err, line)
