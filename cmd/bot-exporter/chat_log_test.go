@@ -179,6 +179,7 @@ func BenchmarkLargeChatLog(b *testing.B) {
 		b.ReportMetric(largeTime/smallTime, "cpu-ratio")
 		b.ReportMetric(smallMemory, "MB/1M")
 		b.ReportMetric(largeMemory, "MB/10M")
+		require.Less(b, smallMemory, 100.0)
 		require.Less(b, largeMemory, 1000.0)
 	}
 }

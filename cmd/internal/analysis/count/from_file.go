@@ -9,7 +9,6 @@ import (
 	"io"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/eventfile"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/spool"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -72,7 +71,7 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 			return nil
 		})
 	} else {
-		sorter := eventSorter{cfg: cfg.Events, sorter: spool.Sorter{MemoryFallback: true}}
+		sorter := eventSorter{cfg: cfg.Events}
 		order, err = applySorted(ctx, &sorter, in, &clock, apply)
 		result.TempFileErr = sorter.tempFileErr
 	}

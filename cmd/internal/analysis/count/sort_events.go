@@ -47,7 +47,7 @@ func (s *eventSorter) add(stored int64, e *event.Event, reject *event.Reject) er
 func (s *eventSorter) each(ctx context.Context, apply applyFunc) error {
 	sorter := &s.sorter
 	if s.order.newestFirst() {
-		sorter = &spool.Sorter{MemoryFallback: true}
+		sorter = &spool.Sorter{}
 		defer sorter.Close() //nolint:errcheck // only a temporary file is closed
 		if err := s.sorter.Each(func(k spool.Key, record []byte) error { return sorter.Add(spool.Key{k[0], -k[1]}, record) }); err != nil {
 			return err

@@ -1,6 +1,7 @@
 // Package spool stores and sorts more records than fit in memory. Records beyond a fixed amount go
 // to a compressed temporary file. The file is unlinked as soon as it is created, so no other process
-// can open it, and it disappears even if the program is killed.
+// can open it, and it disappears even if the program is killed. If the file cannot be written, the
+// compressed records stay in memory.
 package spool
 
 import (
@@ -11,7 +12,7 @@ import (
 )
 
 // bufferBytes is how much a Buffer keeps in memory.
-const bufferBytes = 16 << 20
+const bufferBytes = 1 << 20
 
 // Buffer is a list of records. The zero value is ready to use. It is not safe for concurrent use.
 type Buffer struct {
@@ -29,7 +30,7 @@ func (b *Buffer) Add(record []byte) error {
 	err := b.file.appendRun(func(w io.Writer) error {
 		_, err := w.Write(b.memory)
 		return err
-	}, false)
+	})
 	b.memory = b.memory[:0]
 	return err
 }

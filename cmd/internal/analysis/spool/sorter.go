@@ -9,15 +9,19 @@ import (
 )
 
 // sorterBytes is how much a Sorter keeps in memory, including entryBytes for each record.
-const sorterBytes, entryBytes = 48 << 20, 32
+const sorterBytes, entryBytes = 4 << 20, 32
 
 // Key determines the position of a record. Keys are compared element by element.
 type Key [3]int64
 
+// compare avoids cmp.Compare, so that it is small enough to be inlined.
 func (k *Key) compare(o *Key) int {
 	for i := range k {
-		if k[i] != o[i] {
-			return cmp.Compare(k[i], o[i])
+		if k[i] < o[i] {
+			return -1
+		}
+		if k[i] > o[i] {
+			return 1
 		}
 	}
 	return 0
@@ -26,9 +30,6 @@ func (k *Key) compare(o *Key) int {
 // Sorter sorts records with an external merge sort. Records with equal keys keep the order in which
 // they were added. The zero value is ready to use. It is not safe for concurrent use.
 type Sorter struct {
-	// MemoryFallback makes the Sorter keep the compressed records in memory if it cannot write the temporary file, instead of failing.
-	MemoryFallback bool
-
 	limit   int // overrides sorterBytes in tests
 	entries []entry
 	memory  []byte // the records of the entries
@@ -85,7 +86,7 @@ func (s *Sorter) spill() error {
 			}
 		}
 		return nil
-	}, s.MemoryFallback)
+	})
 	s.entries, s.memory = s.entries[:0], s.memory[:0]
 	return err
 }
@@ -167,7 +168,10 @@ func (h *runHeap) Len() int { return len(*h) }
 
 func (h *runHeap) Less(i, j int) bool {
 	a, b := (*h)[i], (*h)[j]
-	return cmp.Or(a.key.compare(&b.key), a.index-b.index) < 0
+	if c := a.key.compare(&b.key); c != 0 {
+		return c < 0
+	}
+	return a.index < b.index
 }
 
 func (h *runHeap) Swap(i, j int) { (*h)[i], (*h)[j] = (*h)[j], (*h)[i] }

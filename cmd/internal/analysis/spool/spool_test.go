@@ -79,10 +79,20 @@ func TestBufferKeepsTheOrderInMemoryAndOnDisk(t *testing.T) {
 	}
 }
 
-func TestErrorSaysHowToChooseAnotherDirectory(t *testing.T) {
+func TestBufferFallsBackToMemory(t *testing.T) {
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
-	s := Sorter{limit: 1}
-	require.ErrorContains(t, s.Add(Key{}, nil), "set TMPDIR")
+	b := Buffer{limit: 4}
+	want := []string{"a", "b", "c"}
+	for _, record := range want {
+		require.NoError(t, b.Add([]byte(record)))
+	}
+	var got []string
+	require.NoError(t, b.Each(func(record []byte) error {
+		got = append(got, string(record))
+		return nil
+	}))
+	require.Equal(t, want, got)
+	require.Error(t, b.file.err)
 }
 
 func TestSorterFallsBackToMemory(t *testing.T) {
@@ -105,7 +115,7 @@ func TestSorterFallsBackToMemory(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			want, s := randomRecords(), Sorter{limit: 5000, MemoryFallback: true}
+			want, s := randomRecords(), Sorter{limit: 5000}
 			for i, v := range want {
 				breakFile(t, &s, i)
 				require.NoError(t, s.Add(v.key, []byte(v.record)))

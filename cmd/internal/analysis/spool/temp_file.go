@@ -26,9 +26,9 @@ type tempFile struct {
 	err  error               // the first failure to write the file
 }
 
-// appendRun stores the records that write produces as a run. If the file cannot be written and orMemory is true, appendRun calls
+// appendRun stores the records that write produces as a run. If the file cannot be written, appendRun calls
 // write again, and keeps this run and all later runs in memory.
-func (t *tempFile) appendRun(write func(io.Writer) error, orMemory bool) error {
+func (t *tempFile) appendRun(write func(io.Writer) error) error {
 	if t.err == nil {
 		err := t.writeRun(write)
 		if err == nil {
@@ -38,9 +38,6 @@ func (t *tempFile) appendRun(write func(io.Writer) error, orMemory bool) error {
 		if t.file != nil {
 			_ = t.file.Truncate(t.size) // the partial run would keep the disk full
 		}
-	}
-	if !orMemory {
-		return t.err
 	}
 	var run bytes.Buffer
 	err := compress(&run, write)
