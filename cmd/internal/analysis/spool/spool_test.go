@@ -26,6 +26,9 @@ func randomRecords() []keyed {
 	for i := range 3000 {
 		list = append(list, keyed{Key{r.Int64N(9) - 4, r.Int64N(3), -r.Int64N(2)}, strings.Repeat(fmt.Sprint(i), r.IntN(4))})
 	}
+	for range 300 { // keys of every magnitude
+		list = append(list, keyed{Key{int64(r.Uint64()) >> r.IntN(64)}, "wide"})
+	}
 	return list
 }
 
