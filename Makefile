@@ -146,7 +146,7 @@ missing: $(TOOLS)/promtool ## List the places that a new field, metric or alert 
 
 .PHONY: mutants
 mutants: ## Mutate the Go lines added since the commit BASE, and list the mutations that no test detects
-	$(GO) run -C .tools/mutants . $(BASE)
+	$(GO) run -C .tools/mutants . $(MUTANT_FLAGS) $(BASE) $(MUTATED)
 
 .PHONY: licenses
 licenses: ## Regenerate the list of third-party licenses; fails if a license is not allowed

@@ -22,7 +22,12 @@ type mutation struct {
 }
 
 func (m *mutation) String() string {
-	return fmt.Sprintf("%s:%d: %s", m.at.Filename, m.at.Line, m.description)
+	return fmt.Sprintf("%s:%d:%s", m.at.Filename, m.at.Line, m.identity())
+}
+
+// identity describes a mutation without its position, which changes when the file is edited.
+func (m *mutation) identity() string {
+	return fmt.Sprintf(" in %s: %s", m.edits[0].site.name, m.description)
 }
 
 // edit replaces the bytes in [from, to) of a file with text.

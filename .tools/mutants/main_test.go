@@ -86,7 +86,7 @@ func TestPaid(t *testing.T) {
 	}
 	stdout := os.Stdout
 	os.Stdout = out
-	err = run(time.Minute, 1, nil)
+	err = run(options{limit: time.Minute, seed: 1, tests: allTests}, nil)
 	os.Stdout = stdout
 	if err != nil {
 		t.Fatal(err)
@@ -95,8 +95,8 @@ func TestPaid(t *testing.T) {
 	text, _ := io.ReadAll(out)
 	t.Log(string(text))
 	for _, line := range []string{
-		"new.go:5: most is off: most * 60\n",
-		"new.go:11: >= for > in sum > most\n",
+		"new.go:5: in paid: most is off: most * 60\n",
+		"new.go:11: in paid: >= for > in sum > most\n",
 		" 2 not noticed\n",
 	} {
 		if !strings.Contains(string(text), line) {

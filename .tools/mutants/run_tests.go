@@ -24,6 +24,7 @@ type tester struct {
 	dir      string
 	cache    string          // Go build cache directory
 	ctx      context.Context // expires at the time limit
+	tests    string          // the value of the flag -tests
 	mu       sync.Mutex
 	suites   map[string]*suite // keyed by import path
 }
@@ -76,6 +77,9 @@ func (t *tester) try(all []*mutation) (tried, printed int, err error) {
 func (t *tester) detects(m *mutation) (bool, error) {
 	run := false
 	for _, l := range t.packages.packagesToTest(m) {
+		if t.tests == ownTests && l.Dir != filepath.Dir(m.at.Filename) {
+			break
+		}
 		s, err := t.suite(l)
 		if err != nil {
 			return false, err
@@ -88,7 +92,7 @@ func (t *tester) detects(m *mutation) (bool, error) {
 		}
 	}
 	if !run {
-		m.description += " (no test runs " + m.edits[0].site.name + ")"
+		m.description += " (no test runs this code)"
 	}
 	return false, nil
 }
@@ -223,16 +227,23 @@ func (t *tester) run(s *suite, tests []test, variable string) (time.Duration, er
 	if tests[0].took == 0 { // the duration is unknown during the baseline run
 		took = 5 * time.Minute
 	}
+	wait := 15 * time.Second // a mutation may also make a test wait forever
+	if t.tests == allTests {
+		wait = 2 * time.Minute
+	}
 	cmd := exec.CommandContext(t.ctx, "unshare", "-rmnp", "--fork", "--kill-child", "--mount-proc", "sh", "-euc", sandbox, "sh", t.dir,
 		t.cache, strconv.Itoa(int(took.Seconds())),
-		s.binary, "-test.short", "-test.failfast", "-test.timeout="+(took+2*time.Minute).String(), "-test.run=^("+strings.Join(names, "|")+")$")
+		s.binary, "-test.short", "-test.failfast", "-test.timeout="+(took+wait).String(), "-test.run=^("+strings.Join(names, "|")+")$")
 	cmd.Dir = s.Dir
 	cmd.Env = append(os.Environ(), "TMPDIR="+temporary, variable,
-		"SLOW_TESTS=1",               // -test.short should only reduce inputs, not skip tests
 		"npm_config_fetch_retries=0", // npm would otherwise wait minutes for the network
 		// The overlay also mutates the programs that the tests build.
 		"GOFLAGS="+os.Getenv("GOFLAGS")+" -overlay="+filepath.Join(t.dir, "overlay.json"))
-	if err = cmd.Run(); cmd.ProcessState == nil {
+	if t.tests == allTests {
+		cmd.Env = append(cmd.Env, "SLOW_TESTS=1") // -test.short then only reduces the inputs
+	}
+	err = cmd.Run()
+	if cmd.ProcessState == nil {
 		return 0, err
 	}
 	return cmd.ProcessState.UserTime() + cmd.ProcessState.SystemTime(), err
