@@ -140,7 +140,7 @@ var outcomeTable = breakdown("Chat outcomes",
 	"Each closed chat has one outcome. Escalated: a human agent was requested or took part. Unengaged: the user sent no message. "+
 		"Resolved: the bot reported success. Transferred: another bot took over. Abandoned: the last user message got no answer or a "+
 		"fallback. Answered: any other chat, which the metrics, CSV and JSON call \"contained\".",
-	Dimension{"Outcome", ChatsOutcome.Labels[2]}).
+	Dimension{"Outcome", ChatsOutcome.Label("outcome")}).
 	column("Chats", countOf(All(ChatsOutcome))).
 	withShareOf(Share{Heading: "Share of engaged chats", Except: session.Unengaged.String()}).
 	naming(map[string]string{session.Contained.String(): "answered"}).

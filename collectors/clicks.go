@@ -22,12 +22,12 @@ var (
 	AllClicks = Number("Clicks",
 		"Number of clicks on quick reply buttons and links.",
 		All(Clicks))
-	ClicksByElement = AllClicks.groupBy("Clicks by title, type, target and destination", ClickTitle, Clicks.Labels[2], Clicks.Labels[4],
-		ClickDestination)
+	ClicksByElement = AllClicks.groupBy("Clicks by title, type, target and destination",
+		ClickTitle, Clicks.Label("element"), Clicks.Label("target"), ClickDestination)
 )
 
 var clickTable = breakdown("Buttons and links", "",
-	Dimension{"Title", ClickTitle}, Dimension{"Type", Clicks.Labels[2]}, Dimension{"Target", Clicks.Labels[4]},
+	Dimension{"Title", ClickTitle}, Dimension{"Type", Clicks.Label("element")}, Dimension{"Target", Clicks.Label("target")},
 	Dimension{"Destination", ClickDestination}).
 	listedColumn("Clicks", ClicksByElement)
 

@@ -69,7 +69,7 @@ var (
 		All(ReviewableResponses)).formerly("Rated responses")
 	ChatsByRatings = Number("",
 		"Number of closed chats, grouped by the mix of positive and negative feedback ratings given during the chat.",
-		All(ChatsFeedback)).groupBy("Chats by feedback", ChatsFeedback.Labels[2])
+		All(ChatsFeedback)).groupBy("Chats by feedback", ChatsFeedback.Label("mix"))
 
 	allRated = NetChange(FeedbackRatings).withLegacy(All(Feedback))
 )
@@ -98,7 +98,7 @@ func rated(r ...any) Count {
 	return NetChange(FeedbackRatings).Is(Rating.Name, r...).withLegacy(All(Feedback).Is(Rating.Name, r...))
 }
 
-var feedbackTable = breakdown("Chats by feedback", ChatsByRatings.Description, Dimension{"Feedback", ChatsFeedback.Labels[2]}).
+var feedbackTable = breakdown("Chats by feedback", ChatsByRatings.Description, Dimension{"Feedback", ChatsFeedback.Label("mix")}).
 	listedColumn("Chats", ChatsByRatings).withShare().shownAs(LabelOrder)
 
 func newFeedback(d deps) *Module {

@@ -97,7 +97,7 @@ var (
 var requestTable = breakdown("Handover requests",
 	"A takeover request asks a human agent to join the chat, and a ticket request asks for a later reply. A chat can have several "+
 		"requests.",
-	Dimension{"Cause", HandoverRequests.Labels[2]}).
+	Dimension{"Cause", HandoverRequests.Label("cause")}).
 	column("Requests", countOf(All(HandoverRequests))).
 	column("Takeover", Takeovers).
 	column("Ticket", countOf(All(HandoverRequests).Is("via", event.ViaTicket))).withShare()

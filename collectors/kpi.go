@@ -208,11 +208,7 @@ func (c Count) match(label string, not bool, values []any) Count {
 	c.Series = slices.Clone(c.Series)
 	for i := range c.Series {
 		s := &c.Series[i]
-		at := slices.Index(s.Metric.LabelNames(), label)
-		if at < 0 {
-			panic("BUG: " + s.Metric.String() + " has no label " + label)
-		}
-		m := Match{Label: s.Metric.Labels[at], Not: not}
+		m := Match{Label: s.Metric.Label(label), Not: not}
 		for _, v := range values {
 			m.Values = append(m.Values, fmt.Sprint(v))
 		}

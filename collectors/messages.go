@@ -35,7 +35,7 @@ var (
 		All(Messages).Is("sender", event.SenderOperator)).formerly("Messages of operators").perChat(operatorMessages, nil)
 	MessagesByInput = Number("",
 		"Number of user messages, grouped by how the user entered them (such as text, button or voice).",
-		All(MessageInputs)).groupBy("User messages by input type", MessageInputs.Labels[2]).formerly("Messages of users by input")
+		All(MessageInputs)).groupBy("User messages by input type", MessageInputs.Label("input")).formerly("Messages of users by input")
 	MessagesOfUserPerDay = Mean("Messages per user per day",
 		"Average number of messages that a user sent in one day. A day is counted after it ends, and only for users who sent a "+
 			"message that day.",

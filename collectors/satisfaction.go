@@ -84,7 +84,7 @@ func voteTally(name string, value func(event.Score) int64) *Tally {
 
 var scoreTable = breakdown("CSAT distribution",
 	"Scores range from 1 (very unsatisfied) to 5 (very satisfied). Only the latest rating of each chat is counted.",
-	Dimension{"Score", CSATVotes.Labels[2]}).
+	Dimension{"Score", CSATVotes.Label("score")}).
 	column("Votes", countOf(NetChange(CSATVotes))).withShare().shownAs(LabelOrder)
 
 func newSatisfaction(d deps) *Module {

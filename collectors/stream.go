@@ -82,7 +82,7 @@ type streamCounters struct {
 
 func newStreamCounters(pairs *metric.Pairs) streamCounters {
 	rejected := metric.NewSparseCounterVec(EventsRejected, pairs)
-	for _, reason := range EventsRejected.Labels[0].Values {
+	for _, reason := range EventsRejected.Label("reason").Values {
 		rejected.Row(reason, event.None.String())
 	}
 	return streamCounters{

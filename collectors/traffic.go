@@ -39,10 +39,10 @@ func (h dayHour) String() string {
 var (
 	MessagesByWeekday = Number("",
 		"Number of messages sent on each day of the week, in the configured time zone.",
-		All(Traffic)).groupBy("Messages by weekday", Traffic.Labels[2]).formatWith(weekdayName)
+		All(Traffic)).groupBy("Messages by weekday", Traffic.Label("weekday")).formatWith(weekdayName)
 	MessagesByHour = Number("",
 		"Number of messages sent in each hour of the day, in the configured time zone.",
-		All(Traffic)).groupBy("Messages by hour of the day", Traffic.Labels[3]).formatWith(hourName)
+		All(Traffic)).groupBy("Messages by hour of the day", Traffic.Label("hour")).formatWith(hourName)
 )
 
 func weekdayName(value string) string {
@@ -60,7 +60,8 @@ func weekdayOrHourName(value string) string {
 	return hourName(value)
 }
 
-var trafficHeatmap = breakdown("Weekdays and hours", "", Dimension{"Weekday", Traffic.Labels[2]}, Dimension{"Hour", Traffic.Labels[3]}).
+var trafficHeatmap = breakdown("Weekdays and hours", "",
+	Dimension{"Weekday", Traffic.Label("weekday")}, Dimension{"Hour", Traffic.Label("hour")}).
 	column("Messages", countOf(All(Traffic)).formatWith(weekdayOrHourName)).shownAs(WeekHeatmap)
 
 func newTraffic(d deps) *Module {

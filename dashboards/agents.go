@@ -6,7 +6,7 @@ import (
 
 var (
 	agentKind = collectors.AgentKind
-	runResult = collectors.AgentOutcomes.Labels[4]
+	runResult = collectors.AgentOutcomes.Label("result")
 
 	runResults = []labelStyle{{"success", "succeeded", positive}, {"switched", "switched agent", primary},
 		{"dropped", "user left", neutral}, {"failed", "failed", negative}}

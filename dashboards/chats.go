@@ -8,7 +8,7 @@ import (
 )
 
 var (
-	outcomeLabel = collectors.ChatsOutcome.Labels[2]
+	outcomeLabel = collectors.ChatsOutcome.Label("outcome")
 
 	chatOutcomes = []labelStyle{
 		{"resolved", "resolved", positive}, {"contained", "contained", primary}, {"transferred", "transferred", third},

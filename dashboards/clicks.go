@@ -5,8 +5,8 @@ import (
 )
 
 var (
-	element = collectors.Clicks.Labels[2]
-	target  = collectors.Clicks.Labels[4]
+	element = collectors.Clicks.Label("element")
+	target  = collectors.Clicks.Label("target")
 
 	elements = []labelStyle{{"quick_reply", "Quick reply button", primary}, {"link", "In-answer link", second}}
 	targets  = []labelStyle{{"answer", "Answer", primary}, {"url", "URL", primary}, {"phone", "Phone number", primary},

@@ -167,7 +167,7 @@ func (b *board) healthProcesses() {
 			"\"Connected\" refers to NATS, and \"Reload OK\" shows whether the last configuration reload succeeded. \"Series limit used\" "+
 			"is the number of series as a percentage of the limit. \"Checkpoint age\" is the time since the process last saved its state. A "+
 			"value is colored if it reaches its alert threshold.").
-			key("Instance", promql.Instance, minWidth(150)).key("Version", self.BuildInfo.Labels[0]).
+			key("Instance", promql.Instance, minWidth(150)).key("Version", self.BuildInfo.Label("version")).
 			column("Counting since", promql.Number(1000).Mul(b.perProcess(self.FirstEvent)), unit("dateTimeAsIso"), minWidth(150)).
 			column("Connected", b.perProcess(self.Connected), append(yesIsGood, coloredText())...).
 			column("Reload OK", b.perProcess(self.ConfigReloaded), append(yesIsGood, coloredText())...).
@@ -175,7 +175,7 @@ func (b *board) healthProcesses() {
 				append(upperLimit(rules.Settings[rules.Usage](b.cfg.Rules.Alerts, "BotSeriesNearLimit").Above, "BotSeriesNearLimit").fields(),
 					coloredText(), unit(unitShare), decimals(0))...).
 			column("Checkpoint age", b.perProcess(self.CheckpointAge), append(stale.fields(), coloredText(), unit(unitSeconds), decimals(0))...).
-			column("Count", b.of(self.BuildInfo).Each().Max(promql.Instance, self.BuildInfo.Labels[0]), hide()...).
+			column("Count", b.of(self.BuildInfo).Each().Max(promql.Instance, self.BuildInfo.Label("version")), hide()...).
 			watchedBy(stale.alerts...).noValue(noSamples))
 	b.line(7,
 		b.gauge("Memory", "Resident memory of each exporter process. The chart shows the highest value in each time "+
@@ -211,7 +211,8 @@ func (b *board) healthEvents() {
 			"too far in the past or the future. The exporter counts a clamped event at the time when NATS stored it.").
 			series("duplicates", b.perStep(countAll(collectors.EventsDuplicate)), color(neutral)).
 			series("test events", b.perStep(countAll(collectors.EventsIgnored)), color(primary)).
-			series("clamped: {{direction}}", b.perStep(countAll(collectors.EventsClamped), collectors.EventsClamped.Labels[0])).noValue(noEvent),
+			series("clamped: {{direction}}", b.perStep(countAll(collectors.EventsClamped), collectors.EventsClamped.Label("direction"))).
+			noValue(noEvent),
 		b.bars("HTTP receiver traffic", "Number of events that the HTTP receivers stored in NATS, and number of rejections by reason. The "+
 			"chart sums all receivers and ignores the job and instance filters.").
 			series("stored", b.received(self.ReceivedEvents, promql.Interval), color(primary)).
@@ -221,7 +222,7 @@ func (b *board) healthEvents() {
 	b.line(7,
 		b.table("Rejected messages", "Number of stream messages that the exporter rejected, by event type and reason. If a message has "+
 			"several problems, only the first problem found is counted.").
-			key("Event type", collectors.EventsRejected.Labels[1]).key("Reason", collectors.EventsRejected.Labels[0], minWidth(120)).
+			key("Event type", collectors.EventsRejected.Label("kind")).key("Reason", collectors.EventsRejected.Label("reason"), minWidth(120)).
 			column("Messages", b.total(rejected, collectors.EventsRejected.Labels...).Where(">", 0)).
 			sortBy("Messages").noValue("No rejected messages found"),
 		b.table("Label overflow", "Lists the labels that reached their cardinality limit. The exporter counts any further values of such "+
@@ -284,9 +285,9 @@ func (b *board) healthStream() {
 			noValue("No partitions, or no exporter is reachable"),
 		b.table("Risky NATS settings", "Lists the settings of the stream or the NATS server that could cause events to be lost. The file "+
 			"deploy/nats/README.md explains these settings.").
-			key("Setting", self.Advice.Labels[0], minWidth(100)).
+			key("Setting", self.Advice.Label("setting"), minWidth(100)).
 			key("Instance", promql.Instance, minWidth(150)).
-			column("At risk", b.of(self.Advice).Each().Max(self.Advice.Labels[0], promql.Instance).Where(">", 0), yesNo).
+			column("At risk", b.of(self.Advice).Each().Max(self.Advice.Label("setting"), promql.Instance).Where(">", 0), yesNo).
 			noValue("No risky settings found"),
 	)
 	b.line(6, b.sampleChart("NATS clock offset", "Time on the NATS server minus the time on each exporter's host. The offset should be "+

@@ -33,7 +33,7 @@ func (p *panel) partsInOrder(c collectors.Count, l metric.Label, styles ...label
 }
 
 func feedbackBoard(b *board) {
-	mix := collectors.ChatsFeedback.Labels[2]
+	mix := collectors.ChatsFeedback.Label("mix")
 	b.filter(mix, "Chat feedback", collectors.ChatsFeedback)
 
 	// The KPI's name alone would suggest all responses that users could rate.

@@ -10,8 +10,8 @@ import (
 )
 
 var (
-	cause = collectors.HandoverRequests.Labels[2]
-	via   = collectors.HandoverRequests.Labels[3]
+	cause = collectors.HandoverRequests.Label("cause")
+	via   = collectors.HandoverRequests.Label("via")
 
 	causes = []labelStyle{{"direct", "direct", primary}, {"after_fallback", "after fallback", warning},
 		{"operator_button", "after operator button", second}}

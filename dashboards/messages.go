@@ -9,8 +9,8 @@ import (
 )
 
 var (
-	sender     = collectors.Messages.Labels[2]
-	inputLabel = collectors.MessageInputs.Labels[2]
+	sender     = collectors.Messages.Label("sender")
+	inputLabel = collectors.MessageInputs.Label("input")
 	senders    = []labelStyle{{"user", "users", primary}, {"bot", "bots", third}, {"operator", "human agents", second}}
 )
 

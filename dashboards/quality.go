@@ -14,7 +14,7 @@ func qualityModule() module {
 }
 
 func qualityBoard(b *board) {
-	side := collectors.GuardrailChecks.Labels[3]
+	side := collectors.GuardrailChecks.Label("source")
 	judge, judgment := collectors.EvaluationEvaluator, collectors.EvaluationLabel
 	v, all := b.cfg.Verified, collectors.AllEvaluations
 	looked := all.Numerator.Is(judge.Name, v.Evaluator)

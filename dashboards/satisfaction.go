@@ -51,7 +51,7 @@ func (b *board) ratingsByScore() *panel {
 		order[s.value] = i
 	}
 	return b.breakdown("Ratings by score", "Number of CSAT ratings with each score, from 1 (very unsatisfied) to 5 (very satisfied).").
-		parts(count(collectors.AverageScore.Denominator), collectors.CSATVotes.Labels[2], scores...).
+		parts(count(collectors.AverageScore.Denominator), collectors.CSATVotes.Label("score"), scores...).
 		transform("joinByField", joinByTime).
 		transform("organize", object{"excludeByName": object{}, "indexByName": order, "renameByName": object{}}).noValue(noVote)
 }

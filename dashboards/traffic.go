@@ -12,8 +12,8 @@ import (
 )
 
 var (
-	weekday = collectors.Traffic.Labels[2]
-	hour    = collectors.Traffic.Labels[3]
+	weekday = collectors.Traffic.Label("weekday")
+	hour    = collectors.Traffic.Label("hour")
 	// Use the metric's last label for the time zone. Its first label can clash with the target
 	// label for a cloud availability zone.
 	zone = self.TimeZone.Labels[len(self.TimeZone.Labels)-1]

@@ -44,7 +44,7 @@ func newSelfMetrics(e *Engine) *selfMetrics {
 	m.batchDuration = prometheus.NewHistogram(prometheus.HistogramOpts{Name: def.Name, Help: def.Help, Buckets: def.Buckets})
 	m.checkpointRejected = prometheus.NewCounterVec(prometheus.CounterOpts(opts(self.CheckpointRejected)),
 		self.CheckpointRejected.LabelNames())
-	for _, v := range self.CheckpointRejected.Labels[0].Values {
+	for _, v := range self.CheckpointRejected.Label("reason").Values {
 		m.checkpointRejected.WithLabelValues(v)
 	}
 	zone := e.cfg.KPIs.Session.Location.String()
@@ -130,7 +130,7 @@ func (c statusCollector) Collect(ch chan<- prometheus.Metric) {
 		}
 		send(m.def, m.value(c.engine, s))
 	}
-	for _, field := range self.Mismatch.Labels[0].Values {
+	for _, field := range self.Mismatch.Label("field").Values {
 		send(self.Mismatch, oneIf(s.Mismatch != nil && s.Mismatch.Field == field), field)
 	}
 	settings := map[string]bool{} // report each setting once, even if several advice entries name it

@@ -57,7 +57,7 @@ func TestSampleCoversEveryModuleAndRejectReason(t *testing.T) {
 		}
 		require.True(t, found, m.Name)
 	}
-	for _, label := range []metric.Label{collectors.EventsRejected.Labels[0], collectors.EventsClamped.Labels[0]} {
+	for _, label := range []metric.Label{collectors.EventsRejected.Label("reason"), collectors.EventsClamped.Label("direction")} {
 		for _, value := range label.Values {
 			require.Regexp(t, fmt.Sprintf(`(?m)^bot_events_.*{.*%s="%s"} [1-9]`, label.Name, value), out)
 		}

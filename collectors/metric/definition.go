@@ -131,6 +131,16 @@ func (d *Def) PerPair() bool {
 	return len(d.Labels) >= 2 && d.Labels[0].Name == Bot.Name && d.Labels[1].Name == Channel.Name
 }
 
+// Label returns the label with the given name. It panics if the metric has no such label.
+func (d *Def) Label(name string) Label {
+	for _, l := range d.Labels {
+		if l.Name == name {
+			return l
+		}
+	}
+	panic("BUG: " + d.String() + " has no label " + name)
+}
+
 // LabelNames returns the label names in order.
 func (d *Def) LabelNames() []string {
 	names := make([]string, len(d.Labels))

@@ -145,7 +145,7 @@ func exporterAlerts() []alertSpec {
 				"timestamp normally never changes",
 		}),
 		singleRule("BotStreamIdentityBroken", Common{Severity: critical, For: minute}, func(sel selection, s Common) promql.Expr {
-			field := self.Mismatch.Labels[0]
+			field := self.Mismatch.Label("field")
 			return sel.last(self.Mismatch).Max(promql.Job, field).Where(">", 0)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: the NATS stream does not match the exporter's checkpoint, so the exporter has " +
@@ -248,7 +248,7 @@ func exporterAlerts() []alertSpec {
 			sel.addAlert(a)
 		}),
 		singleRule("BotStreamUnread", Common{Severity: critical, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
-			setting := self.Advice.Labels[0]
+			setting := self.Advice.Label("setting")
 			return sel.scope.Of(self.Advice).Is(setting, "subjects", "origin").
 				EachOver("last_over_time", scrapeGapTolerance.window()).Max(promql.Job, setting).
 				Where(">", 0)
@@ -285,7 +285,7 @@ func receiverDown(sel selection, s Recent) {
 	received := sel.scope.Of(self.ReceivedEvents)
 	// Receivers that run inside an exporter are excluded, because BotExporterDown covers them.
 	exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
-	refused := sel.scope.Of(self.ReceiverRejected).Is(self.ReceiverRejected.Labels[0], "not_stored")
+	refused := sel.scope.Of(self.ReceiverRejected).Is(self.ReceiverRejected.Label("reason"), "not_stored")
 	sel.addAlert(Alert{
 		Expr: disappearedJobs(received, s).Unless(exporter).
 			Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).

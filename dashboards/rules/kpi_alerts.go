@@ -219,7 +219,7 @@ func kpiAlerts() []alertSpec {
 			wholes:  "LLM calls",
 			parts:   "failed",
 			meaning: "A high percentage of the bot's LLM calls fail.",
-			cause: cause{collectors.FailedLLMCalls.Numerator, collectors.LLMCalls.Labels[3],
+			cause: cause{collectors.FailedLLMCalls.Numerator, collectors.LLMCalls.Label("model"),
 				`Compared with yesterday, errors increased most for the model "%s".`},
 		}.highOrUnusual),
 		alert("BotModelCostHigh", Spend{
@@ -316,7 +316,7 @@ func (sel selection) costHigh(s Spend) {
 			"{{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last " +
 			"week, and last week's cost per chat times the current number of chats. The bot may be making more LLM " +
 			"calls, or using more tokens per call.",
-		Cause: cause{cost, collectors.LLMCost.Labels[3],
+		Cause: cause{cost, collectors.LLMCost.Label("model"),
 			`Compared with yesterday, the cost increased most for the model "%s".`}.annotation(sel.scope, s.Window),
 		Meaning: "LLM calls cost far more than they did a week ago.",
 		Threshold: "the LLM cost in the last {window} is unusually high. The threshold is {factor} times the usual cost, " +

@@ -104,8 +104,8 @@ var records = []struct {
 }
 
 func (b *builder) satisfaction(windows []Duration) {
-	votes, name, score := count(collectors.Votes.Numerator), collectors.CSATScore.Name, collectors.CSATVotes.Labels[2].Name
-	changes := count(collectors.All(collectors.CSATChanges), collectors.CSATChanges.Labels[2:]...)
+	votes, name, score := count(collectors.Votes.Numerator), collectors.CSATScore.Name, collectors.CSATVotes.Label("score").Name
+	changes := count(collectors.All(collectors.CSATChanges), collectors.CSATChanges.Label("from"), collectors.CSATChanges.Label("to"))
 	standing := count(collectors.AverageScore.Numerator).as(collectors.CSATScore, "_standing_sum")
 	offered := count(collectors.ResponseRate.Denominator)
 	response := b.ratio(windows, votes, offered)
@@ -118,7 +118,7 @@ func (b *builder) satisfaction(windows []Duration) {
 			mustPromQL(b.scope.Count(collectors.SatisfiedUsers.Numerator, w.window(), "", perBot...)), b.increase(votes, w))
 	}
 	var squares []string
-	for _, v := range collectors.CSATVotes.Labels[2].Values {
+	for _, v := range collectors.CSATVotes.Label("score").Values {
 		squares = append(squares,
 			v+"^2 * "+mustPromQL(b.scope.Count(collectors.AverageScore.Denominator.Is(score, v), week.window(), "", perBot...)))
 	}

@@ -46,7 +46,7 @@ var segmentWindows = []struct {
 }{{30 * minute, 2.5}, {2 * hour, 2.5}, {8 * hour, 2.5}, {3 * day, 2.2}}
 
 var (
-	segmentOutcome = collectors.SegmentChats.Labels[3] // tells the alert's two rates apart
+	segmentOutcome = collectors.SegmentChats.Label("outcome") // tells the alert's two rates apart
 	perSegment     = slices.Concat(perBot, []metric.Label{collectors.Segment})
 	perSegmentRate = slices.Concat(perSegment, []metric.Label{segmentOutcome})
 )

@@ -216,7 +216,7 @@ func (s *server) registerMetrics(registerer prometheus.Registerer, mux *http.Ser
 	}
 	s.diagnostics = diagnostics.New(s.Chats.HandoverTools, time.Now)
 	s.received, s.rejected, s.ignored.counter = vector(self.ReceivedEvents), vector(self.ReceiverRejected), vector(self.IgnoredSpans)
-	s.pricer.unpriced, s.pricer.unpricedModels = vector(self.UnpricedCalls), metric.NewLimit(self.UnpricedCalls.Labels[0].Limit)
+	s.pricer.unpriced, s.pricer.unpricedModels = vector(self.UnpricedCalls), metric.NewLimit(self.UnpricedCalls.Label("model").Limit)
 	s.evicted = vector(self.EvictedTraces)
 	if registerer == nil {
 		registry := prometheus.NewRegistry()

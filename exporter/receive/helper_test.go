@@ -124,7 +124,9 @@ func (r *receiver) refused(reasons ...string) (sum int) {
 }
 
 // refusedInTotal returns the number of rejected requests.
-func (r *receiver) refusedInTotal() int { return r.refused(self.ReceiverRejected.Labels[0].Values...) }
+func (r *receiver) refusedInTotal() int {
+	return r.refused(self.ReceiverRejected.Label("reason").Values...)
+}
 
 // recordLog returns what the receiver logs from now on.
 func (r *receiver) recordLog() *proctest.Output {

@@ -35,7 +35,7 @@ func (c *ignoredSpans) count(steps []*traces.Step) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if c.scopes == nil {
-		c.scopes = metric.NewLimit(self.IgnoredSpans.Labels[0].Limit)
+		c.scopes = metric.NewLimit(self.IgnoredSpans.Label("instrumentation").Limit)
 	}
 	for scope, n := range ignored {
 		c.counter.WithLabelValues(c.scopes.Admit(span.TruncateName(scope))).Add(float64(n))

@@ -26,7 +26,7 @@ const callAttributes = `{"key": "gen_ai.operation.name", "value": {"stringValue"
 func TestIgnoredSpansAreCountedByInstrumentationUpToALimit(t *testing.T) {
 	r := newReceiver(t, Config{})
 	r.postSpan(1, "openai", callAttributes)
-	limit := self.IgnoredSpans.Labels[0].Limit
+	limit := self.IgnoredSpans.Label("instrumentation").Limit
 	for i := range limit + 3 {
 		r.postSpan(2+i, fmt.Sprint("scope", i), "")
 	}
