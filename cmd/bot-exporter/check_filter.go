@@ -9,13 +9,13 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/eventfile"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // eventFilter selects the events that the check command reports. The zero value selects all events.
 type eventFilter struct {
 	bot, channel string
-	span         report.TimeRange
+	span         timetext.TimeRange
 	excluded     int // number of events that did not match
 }
 
@@ -29,7 +29,7 @@ func (f *eventFilter) matches(e *event.Event, stored int64) bool {
 
 // mayMatch reports whether a rejected message is selected. It leaves a message out only if a readable value rules the message out.
 func (f *eventFilter) mayMatch(m eventfile.Message) bool {
-	if f.bot == "" && f.channel == "" && f.span == (report.TimeRange{}) {
+	if f.bot == "" && f.channel == "" && f.span == (timetext.TimeRange{}) {
 		return true
 	}
 	type names struct {

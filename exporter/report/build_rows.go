@@ -8,6 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // addModules adds the rows of all KPIs in m.query, which has the KPIs of the three arguments in that order.
@@ -171,7 +172,7 @@ func (m *builder) number(c cell, absent float64, missing *collectors.Signal) flo
 
 // comparable reports whether the data is complete enough in all the given time spans to compare
 // them. If not, it records the gap in m.gaps, so that the report can mention it.
-func (m *builder) comparable(spans ...TimeRange) bool {
+func (m *builder) comparable(spans ...timetext.TimeRange) bool {
 	for _, s := range spans {
 		if gap, ok := m.result.gap(s); ok {
 			if !slices.Contains(m.gaps, gap) {
@@ -185,7 +186,7 @@ func (m *builder) comparable(spans ...TimeRange) bool {
 
 // groupColumns returns the cells that identify a row, such as its date and bot, in the order of
 // m.By.
-func (m *builder) groupColumns(s TimeRange, labels []string) []string {
+func (m *builder) groupColumns(s timetext.TimeRange, labels []string) []string {
 	var list []string
 	for _, by := range m.By {
 		if by == string(m.groupStep) {

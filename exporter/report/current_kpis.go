@@ -6,6 +6,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Current returns the current KPIs for each bot and channel. Counts are totals since counting
@@ -37,7 +38,7 @@ func Headlines(families []metric.Family, now time.Time, windows []time.Duration)
 }
 
 func currentSheet(families []metric.Family, now time.Time, o Options) (*Sheet, error) {
-	day := TimeRange{now.Add(-24 * time.Hour), now}
+	day := timetext.TimeRange{From: now.Add(-24 * time.Hour), To: now}
 	o.Period = Period{TimeRange: day, requested: day}
 	r, err := Make(context.Background(), currentSource{families, now}, o)
 	if err != nil {

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 const partialPeriod = "The report covers only the part of the period after that time."
@@ -29,13 +30,13 @@ func nonEmpty(texts []string) []string {
 
 // lateStart returns the part of the period before the data starts, unless that part is negligible. A file has no
 // such part, because it is all that there is to know.
-func (r *Report) lateStart() TimeRange {
+func (r *Report) lateStart() timetext.TimeRange {
 	if r.result.file != nil || len(r.result.Coverage) == 0 {
-		return TimeRange{}
+		return timetext.TimeRange{}
 	}
-	missing := r.Period.overlap(TimeRange{r.Period.From, r.result.Coverage[0].From})
-	if missing.Length() <= r.Period.tolerance() {
-		return TimeRange{}
+	missing := r.Period.Overlap(timetext.TimeRange{From: r.Period.From, To: r.result.Coverage[0].From})
+	if missing.Length() <= gapTolerance(r.Period.TimeRange) {
+		return timetext.TimeRange{}
 	}
 	return missing
 }
@@ -64,17 +65,17 @@ func (r *Report) holesNote() string {
 
 // stalls returns the parts of s whose counts are wrong, because the NATS clock had been ahead. The time at which a stall
 // ends is among them, because it gets all the events of the stall.
-func (r *Report) stalls(s TimeRange) (list []TimeRange) {
+func (r *Report) stalls(s timetext.TimeRange) (list []timetext.TimeRange) {
 	for _, stall := range r.result.stalls {
-		if stall.Overlaps(s.streamTime()) {
-			list = append(list, TimeRange{time.Unix(0, stall.From), time.Unix(0, stall.To)})
+		if stall.Overlaps(streamRange(s)) {
+			list = append(list, timetext.TimeRange{From: time.Unix(0, stall.From), To: time.Unix(0, stall.To)})
 		}
 	}
 	return list
 }
 
 func (r *Report) stallNote() string {
-	stalls := r.stalls(TimeRange{r.Period.Previous(r.Period.TimeRange).From, r.Period.To})
+	stalls := r.stalls(timetext.TimeRange{From: r.Period.Previous(r.Period.TimeRange).From, To: r.Period.To})
 	if stalls == nil {
 		return ""
 	}
@@ -92,7 +93,7 @@ func (r *Report) forgottenUsersNote() string {
 }
 
 // describeRanges names the first few time ranges, and says how many others there are.
-func (r *Report) describeRanges(list []TimeRange) string {
+func (r *Report) describeRanges(list []timetext.TimeRange) string {
 	const maxNamed = 3
 	var texts []string
 	for _, s := range list[:min(len(list), maxNamed)] {
@@ -106,7 +107,7 @@ func (r *Report) describeRanges(list []TimeRange) string {
 
 // dataWarningRows returns the rows with which CSV and JSON say that the data of the period is incomplete.
 func (m *builder) dataWarningRows() (rows []Row) {
-	add := func(name string, ranges []TimeRange) {
+	add := func(name string, ranges []timetext.TimeRange) {
 		if ranges == nil {
 			return
 		}
@@ -121,7 +122,7 @@ func (m *builder) dataWarningRows() (rows []Row) {
 	add("Time with missing data", missing)
 	stalls := m.stalls(m.Period.TimeRange)
 	for i := range stalls {
-		stalls[i] = m.Period.overlap(stalls[i])
+		stalls[i] = m.Period.Overlap(stalls[i])
 	}
 	add("Time with a stalled clock", stalls)
 	return rows

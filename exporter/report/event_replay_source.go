@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Events is a Source that computes KPIs by replaying events.
@@ -82,8 +83,10 @@ type replay struct {
 // start is called before the first message is applied, which is when the start of the data becomes known.
 func (r *replay) start(first int64) {
 	r.q.adaptTo(Offer{
-		Coverage:    []TimeRange{{time.Unix(0, first), time.Unix(0, math.MaxInt64)}},
-		CountsUsers: func(s TimeRange) bool { return s.From.Location().String() == r.Config.Session.Location.String() },
+		Coverage: []timetext.TimeRange{{From: time.Unix(0, first), To: time.Unix(0, math.MaxInt64)}},
+		CountsUsers: func(s timetext.TimeRange) bool {
+			return s.From.Location().String() == r.Config.Session.Location.String()
+		},
 	})
 	r.end = math.MaxInt64
 	r.books = newBooks(r.set.Families(), r.q, r.set.Clock)
@@ -145,7 +148,7 @@ func (r *replay) finish() {
 func (f *Events) describeInput(set *collectors.Set, until time.Time, a *Result) {
 	for _, family := range set.Families() {
 		if family.Def() == collectors.Events {
-			a.Coverage = []TimeRange{{time.Unix(0, family.Start(0)), until}}
+			a.Coverage = []timetext.TimeRange{{From: time.Unix(0, family.Start(0)), To: until}}
 		}
 	}
 	a.Pairs = pairsOf(set.Families())

@@ -7,6 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // expiry describes a stream that has lost its oldest events. A nil expiry stands for a complete history.
@@ -15,7 +16,7 @@ type expiry struct {
 	userRetention   time.Duration // how long inactive users are remembered
 	recontactWindow time.Duration
 	// filled is the part of a history that was counted from such a stream. It is nil if all the data was.
-	filled *TimeRange
+	filled *timetext.TimeRange
 }
 
 func newExpiry(oldest time.Time, cfg *session.Config) *expiry {
@@ -24,18 +25,18 @@ func newExpiry(oldest time.Time, cfg *session.Config) *expiry {
 
 // isWrong reports whether the KPI cannot be calculated for s, because it depends on expired events.
 // A plain total is never wrong in this sense. It covers the remaining events, as expiryNote says.
-func (e *expiry) isWrong(k *collectors.KPI, s TimeRange, window time.Duration) bool {
+func (e *expiry) isWrong(k *collectors.KPI, s timetext.TimeRange, window time.Duration) bool {
 	return e != nil && e.lacks(k, s, window, min(history.MinVisitHistory, e.userRetention))
 }
 
 // isPartial is like isWrong, but it is also true if only some of the earlier visits have expired.
 // Two such values cannot be compared, because the later value knows more visits.
-func (e *expiry) isPartial(k *collectors.KPI, s TimeRange, window time.Duration) bool {
+func (e *expiry) isPartial(k *collectors.KPI, s timetext.TimeRange, window time.Duration) bool {
 	return e != nil && e.lacks(k, s, window, e.userRetention)
 }
 
 // lacks reports whether the KPI needs expired events for s, if it looks for earlier visits over the given duration.
-func (e *expiry) lacks(k *collectors.KPI, s TimeRange, window, visits time.Duration) bool {
+func (e *expiry) lacks(k *collectors.KPI, s timetext.TimeRange, window, visits time.Duration) bool {
 	if isRolling(k) {
 		s.From = s.To.Add(-time.Nanosecond) // the value is read at the end
 	}

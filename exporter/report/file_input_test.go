@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // chatLog builds the events of a chat log, in time order.
@@ -220,7 +221,7 @@ func TestChartsHaveAReadableNumberOfBars(t *testing.T) {
 	for length, want := range map[time.Duration]int{
 		time.Hour: 12, day: 24, 7 * day: 8, 90 * day: 14, 730 * day: 25, 1826 * day: 21, 7305 * day: 21,
 	} {
-		o := Options{Period: Period{TimeRange: TimeRange{start, start.Add(length)}}}.Charted()
+		o := Options{Period: Period{TimeRange: timetext.TimeRange{From: start, To: start.Add(length)}}}.Charted()
 		require.Len(t, o.Period.Split(o.ChartStep), want, "%s in steps of one %s", length, o.ChartStep)
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 func filterPeriod() Period {
@@ -47,7 +48,7 @@ func TestFilterWithoutMatchListsTheAlternatives(t *testing.T) {
 
 func TestFilterAppliesToPrometheusAndItsAlerts(t *testing.T) {
 	p := filterPeriod()
-	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []TimeRange{{p.From.AddDate(0, 0, -2), p.To}}}
+	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{{From: p.From.AddDate(0, 0, -2), To: p.To}}}
 	events := func() Source { return recordingSource{metricsOnly{simulated(3, 20, nil)}, server} }
 	_, err := Make(t.Context(), events(), Options{Period: p, By: []string{"bot", "channel"}})
 	require.NoError(t, err)

@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // None is the placeholder for a missing value in human-readable output.
@@ -82,14 +83,14 @@ func formatSigned(v float64, digits int) string {
 // items.
 const maxListItems = 10
 
-// displayName formats the span in natural language, such as "7 to 13 December 2026".
-func (s TimeRange) displayName() string {
+// rangeName formats the span in natural language, such as "7 to 13 December 2026".
+func rangeName(s timetext.TimeRange) string {
 	const day = "2 January 2006"
 	from, to := s.From, s.To
-	if !s.wholeDays() && daysBetween(from, to) == 0 {
+	if !isWholeDays(s) && daysBetween(from, to) == 0 {
 		return from.Format(day+", 15:04") + " to " + to.Format("15:04")
 	}
-	if !s.wholeDays() {
+	if !isWholeDays(s) {
 		return from.Format(day+", 15:04") + " to " + to.Format(day+", 15:04")
 	}
 	switch to = startOfDate(to, 0, -1); {
@@ -118,7 +119,7 @@ func (s Step) describe(t time.Time) string {
 
 // comparisonGap returns the gap in the data that prevents comparing the period with the previous
 // period. It returns false if the periods can be compared.
-func (r *Report) comparisonGap() (gap TimeRange, ok bool) {
+func (r *Report) comparisonGap() (gap timetext.TimeRange, ok bool) {
 	if gap, ok = r.result.gap(r.Period.Previous(r.Period.TimeRange)); !ok {
 		gap, ok = r.result.gap(r.Period.TimeRange)
 	}
@@ -132,12 +133,12 @@ func (r *Report) ShortenedPeriodNote() string {
 		return ""
 	}
 	return fmt.Sprintf("both periods were shortened because %s; the report compares %s with %s",
-		r.describeGap(TimeRange{From: r.Period.To}), r.Period.displayName(), r.Period.Previous(r.Period.TimeRange).displayName())
+		r.describeGap(timetext.TimeRange{From: r.Period.To}), rangeName(r.Period.TimeRange), rangeName(r.Period.Previous(r.Period.TimeRange)))
 }
 
 // title names the period and the filter.
 func (r *Report) title() string {
-	return strings.TrimSuffix(r.Period.displayName()+", "+r.filter.describe(), ", ")
+	return strings.TrimSuffix(rangeName(r.Period.TimeRange)+", "+r.filter.describe(), ", ")
 }
 
 const momentLayout = "2 January 2006, 15:04"
@@ -156,15 +157,15 @@ func (r *Report) comparisonNote() string {
 	if gap, ok := r.comparisonGap(); ok {
 		return "The report has no comparison with the previous period, because " + r.describeGap(gap) + "."
 	}
-	text := "The previous period is " + r.Period.Previous(r.Period.TimeRange).displayName() + "."
+	text := "The previous period is " + rangeName(r.Period.Previous(r.Period.TimeRange)) + "."
 	if r.truncated {
-		text += " Both periods were shortened, because " + r.describeGap(TimeRange{From: r.Period.To}) + "."
+		text += " Both periods were shortened, because " + r.describeGap(timetext.TimeRange{From: r.Period.To}) + "."
 	}
 	return text
 }
 
 // describeGap returns a phrase that describes a gap in the data.
-func (r *Report) describeGap(gap TimeRange) string {
+func (r *Report) describeGap(gap timetext.TimeRange) string {
 	text := "there are no events "
 	if r.result.Estimated {
 		text = "Prometheus has no data "

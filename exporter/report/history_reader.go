@@ -10,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // historyReader adds up the files of a history, oldest first.
@@ -47,9 +48,9 @@ func newHistoryReader(h *History, q *Query) *historyReader {
 	}
 	noClock := func() int64 { return 0 }
 	r.books = newBooks(r.families, q, noClock)
-	r.books.users.dropSpans(func(s TimeRange) bool { return !h.countsUsers(s) })
+	r.books.users.dropSpans(func(s timetext.TimeRange) bool { return !h.countsUsers(s) })
 	rejected := collectors.Number("", "", collectors.All(collectors.EventsRejected))
-	r.rejected = newLedger(r.families, &Query{KPIs: []collectors.KPI{rejected}, Spans: []TimeRange{q.Period}})
+	r.rejected = newLedger(r.families, &Query{KPIs: []collectors.KPI{rejected}, Spans: []timetext.TimeRange{q.Period}})
 	r.rejected.clock = noClock
 	return r
 }
@@ -182,7 +183,7 @@ func (r *historyReader) addNotes(day *history.Day) {
 		a.addRelease(r.q, release.Bot, time.Unix(0, release.At))
 	}
 	a.stalls = append(a.stalls, day.Stalls...)
-	if day.Overlaps(r.q.Period.streamTime()) && day.UsersSince > r.start+int64(history.Resolution) {
+	if day.Overlaps(streamRange(r.q.Period)) && day.UsersSince > r.start+int64(history.Resolution) {
 		a.usersForgotten = time.Unix(0, day.UsersSince)
 	}
 	if day.KnownSince == 0 || day.From >= boundaryAt(r.q.Period.To) {
@@ -190,7 +191,7 @@ func (r *historyReader) addNotes(day *history.Day) {
 	}
 	if a.expired == nil {
 		a.expired = newExpiry(time.Unix(0, day.KnownSince), &r.Settings)
-		a.expired.filled = &TimeRange{From: time.Unix(0, day.From)}
+		a.expired.filled = &timetext.TimeRange{From: time.Unix(0, day.From)}
 	}
 	a.expired.filled.To = time.Unix(0, day.To)
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // History is a Source that reads the history that the exporter records. Its cost depends on the number of days
@@ -34,21 +35,21 @@ func (h *History) Reaches(t time.Time) bool {
 // Suits reports whether the history can answer for p without a noticeable loss of precision. Otherwise, a report
 // rounds the period, or counts users in a rolling window.
 func (h *History) Suits(p Period) bool {
-	if isMidnight(p.From) && !h.countsUsers(TimeRange{p.Previous(p.TimeRange).From, p.To}) {
+	if isMidnight(p.From) && !h.countsUsers(timetext.TimeRange{From: p.Previous(p.TimeRange).From, To: p.To}) {
 		return false
 	}
 	isOnStep := func(t time.Time) bool { return t.Equal(t.Truncate(history.Resolution)) }
-	if p.requested.wholeDays() || isOnStep(p.From) && isOnStep(p.To) {
+	if isWholeDays(p.requested) || isOnStep(p.From) && isOnStep(p.To) {
 		return true
 	}
 	// Nobody has chosen the exact times of a period such as the last seven days.
-	return p.endsNow && (p.startMoves || isOnStep(p.From)) && p.tolerance() >= history.Resolution/2
+	return p.endsNow && (p.startMoves || isOnStep(p.From)) && gapTolerance(p.TimeRange) >= history.Resolution/2
 }
 
 // countsUsers reports whether all days of s were recorded in the time zone of s.
-func (h *History) countsUsers(s TimeRange) bool {
+func (h *History) countsUsers(s timetext.TimeRange) bool {
 	return !slices.ContainsFunc(h.Files, func(f history.File) bool {
-		return f.Overlaps(s.streamTime()) && !f.InZone(s.From.Location())
+		return f.Overlaps(streamRange(s)) && !f.InZone(s.From.Location())
 	})
 }
 
@@ -63,7 +64,7 @@ func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
 	r.start = files[0].From
 	// Later days can still have visits and ratings that belong to the period. The newest day has all bots and channels.
 	s := &h.Settings
-	needed := TimeRange{q.Previous.From, q.Period.To.Add(max(s.FeedbackWindow, s.RecontactWindow+s.MaxPast))}.streamTime()
+	needed := streamRange(timetext.TimeRange{From: q.Previous.From, To: q.Period.To.Add(max(s.FeedbackWindow, s.RecontactWindow+s.MaxPast))})
 	var intact []history.File
 	for i, f := range files {
 		isNeeded := f.Overlaps(needed) || i == len(files)-1
@@ -81,25 +82,25 @@ func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
 	// A damaged file at either end must look like a gap, and not like the start or the end of the history.
 	first, last := time.Unix(0, files[0].From), time.Unix(0, files[len(files)-1].To)
 	if r.result.Coverage[len(r.result.Coverage)-1].To.Before(last) {
-		r.result.Coverage = append(r.result.Coverage, TimeRange{last, last})
+		r.result.Coverage = append(r.result.Coverage, timetext.TimeRange{From: last, To: last})
 	}
 	if r.result.Coverage[0].From.After(first) {
-		r.result.Coverage = slices.Insert(r.result.Coverage, 0, TimeRange{first, first})
+		r.result.Coverage = slices.Insert(r.result.Coverage, 0, timetext.TimeRange{From: first, To: first})
 	}
 	return r.finish(), nil
 }
 
-func (s TimeRange) streamTime() history.Range {
+func streamRange(s timetext.TimeRange) history.Range {
 	return history.Range{From: boundaryAt(s.From), To: boundaryAt(s.To)}
 }
 
 // coverageOf returns the time ranges that files cover, which history.Select has returned.
-func coverageOf(files []history.File) (list []TimeRange) {
+func coverageOf(files []history.File) (list []timetext.TimeRange) {
 	for i, f := range files {
 		if i > 0 && f.From <= files[i-1].To {
 			list[len(list)-1].To = time.Unix(0, f.To)
 		} else {
-			list = append(list, TimeRange{time.Unix(0, f.From), time.Unix(0, f.To)})
+			list = append(list, timetext.TimeRange{From: time.Unix(0, f.From), To: time.Unix(0, f.To)})
 		}
 	}
 	return list

@@ -68,7 +68,7 @@ func mustMake(t testing.TB, source Source, o Options) *Report {
 // within a day, the result does not tell a missing value from 0.
 func comparableCSV(t *testing.T, r *Report) string {
 	t.Helper()
-	if !r.Period.wholeDays() {
+	if !isWholeDays(r.Period.TimeRange) {
 		isZero := func(v float64) bool { return zeroIfUnknown(v) == 0 }
 		r.exportedRows = slices.DeleteFunc(r.exportedRows, func(row Row) bool { return isZero(row.Value) && isZero(row.Previous) })
 		for i := range r.exportedRows {

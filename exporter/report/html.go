@@ -6,6 +6,8 @@ import (
 	"encoding/base64"
 	"html/template"
 	"io"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 var (
@@ -55,7 +57,7 @@ func (r *Report) Page(w io.Writer, c Controls) error {
 
 // MessagePage writes a page that has the controls and a message instead of a report.
 func MessagePage(w io.Writer, c Controls, title, text string) error {
-	var selected TimeRange
+	var selected timetext.TimeRange
 	if p, err := ParsePeriod(c.From, c.To, c.Now, c.Now.Location()); err == nil {
 		selected = p.requested
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // ledger computes KPIs for time spans while events are replayed. It takes a snapshot of the metrics
@@ -62,7 +63,7 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 }
 
 // boundariesOf returns the different start and end times of the spans, sorted.
-func boundariesOf(spans []TimeRange) (list []int64) {
+func boundariesOf(spans []timetext.TimeRange) (list []int64) {
 	for _, s := range spans {
 		list = append(list, boundaryAt(s.From), boundaryAt(s.To))
 	}

@@ -9,13 +9,14 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Report is a table of KPI values that compares a period with the previous period.
 type Report struct {
 	Sheet
 	Period     Period
-	ChartSpans []TimeRange // the time interval that each element of Row.ChartValues covers
+	ChartSpans []timetext.TimeRange // the time interval that each element of Row.ChartValues covers
 
 	Tables   []Table         // breakdowns in catalog order; see Options.Detailed
 	Heatmap  *[7][24]float64 // messages by weekday (Monday first) and hour; nil if unknown
@@ -28,9 +29,9 @@ type Report struct {
 	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
 	chartStep     Step
 	result        *Result
-	truncated     bool        // the period was shortened because the data ends early
-	gaps          []TimeRange // gaps in the data that left some rows without a previous value
-	missingWindow string      // the rolling window that left some rows without a value, because the history lacks it
+	truncated     bool                 // the period was shortened because the data ends early
+	gaps          []timetext.TimeRange // gaps in the data that left some rows without a previous value
+	missingWindow string               // the rolling window that left some rows without a value, because the history lacks it
 	value         ChatValue
 	recontact     time.Duration // see Options.RecontactWindow
 	filter        Pair
@@ -45,7 +46,7 @@ type Report struct {
 // period does, the report covers only the part that has data, and compares it with the same part of
 // the previous period.
 func Make(ctx context.Context, source Source, o Options) (*Report, error) {
-	if i := slices.IndexFunc(o.By, IsStep); i >= 0 && !o.Period.splitsInto(maxRowSpans, Step(o.By[i])) {
+	if i := slices.IndexFunc(o.By, IsStep); i >= 0 && !splitsInto(o.Period.TimeRange, maxRowSpans, Step(o.By[i])) {
 		return nil, fmt.Errorf("cannot group the period %s by %s, because it has more than %d %[2]ss; choose a shorter period",
 			o.Period.TimeRange, o.By[i], maxRowSpans)
 	}
@@ -141,7 +142,7 @@ type builder struct {
 	query     Query
 	groupStep Step
 	window    time.Duration // the rolling window for unique users
-	spans     []TimeRange
+	spans     []timetext.TimeRange
 	groups    []string // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
 }
 
@@ -164,7 +165,7 @@ func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
 	if len(o.Windows) == 0 {
 		o.Windows = collectors.Defaults().Session.Windows
 	}
-	longest := slices.MaxFunc(m.spans, func(a, b TimeRange) int { return cmp.Compare(a.Length(), b.Length()) })
+	longest := slices.MaxFunc(m.spans, func(a, b timetext.TimeRange) int { return cmp.Compare(a.Length(), b.Length()) })
 	m.window = collectors.NearestWindow(o.Windows, longest.Length())
 	m.query.UserWindow = collectors.WindowName(m.window)
 	for _, s := range m.spans {

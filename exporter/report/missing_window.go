@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // recordedWindows holds the rolling windows of users that a history has for each time range, oldest first. They differ from the
@@ -28,7 +29,7 @@ func (w *recordedWindows) add(day history.Range, names []string) {
 }
 
 // lacks reports whether the history has only other windows than the given window at the end of s.
-func (w *recordedWindows) lacks(window string, s TimeRange) bool {
+func (w *recordedWindows) lacks(window string, s timetext.TimeRange) bool {
 	end := boundaryAt(s.To)
 	return slices.ContainsFunc(*w, func(r windowsOfRange) bool {
 		return r.From < end && end <= r.To && !slices.Contains(r.names, window)

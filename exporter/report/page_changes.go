@@ -5,11 +5,13 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // WhyCommand returns a shell command that looks for the cause of a change in a KPI, for the given bot, channel and time range.
 // The start of the range can be zero. It returns "" if there is no such command.
-type WhyCommand func(kpi string, of Pair, span TimeRange) string
+type WhyCommand func(kpi string, of Pair, span timetext.TimeRange) string
 
 // changeList lists the significant changes that have the same verdict.
 type changeList struct {

@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // The names of these bots have the same anchor.
@@ -59,7 +60,7 @@ func chartTitle(t *testing.T, page, id string) string {
 
 func TestWorseKPILinksToTheChartOnThePageOfItsBot(t *testing.T) {
 	controls := Controls{From: "2026-03-09", To: "2026-03-15", Channel: "web", Now: pageNow}
-	entries := failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay).page(controls.view(TimeRange{})).Overview.Changes[0].Entries
+	entries := failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay).page(controls.view(timetext.TimeRange{})).Overview.Changes[0].Entries
 	require.Len(t, entries, 4)
 	for _, entry := range entries {
 		address, err := url.Parse(entry.URL)
@@ -85,7 +86,7 @@ func TestWorseKPIHasACommandForItsBotAndTime(t *testing.T) {
 	failures := maps.Clone(badWeekAndBadDay)
 	failures["outage"] = [7]int{10, 10, 10, 90, 10, 10, 10} // enough to make the whole week worse
 	r := failingCalls(t, Pair{Channel: "web"}, failures)
-	r.Why = func(kpi string, of Pair, span TimeRange) string {
+	r.Why = func(kpi string, of Pair, span timetext.TimeRange) string {
 		if kpi != "Tool error rate" {
 			return ""
 		}

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // The edges of the plot area. Horizontal positions are in percent and vertical positions are in pixels, so that a chart fits any width
@@ -57,7 +58,7 @@ func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float6
 	known := 0
 	for i, v := range row.ChartValues {
 		span := r.ChartSpans[i]
-		overlaps := func(s TimeRange) bool { return s.From.Before(span.To) && !s.To.Before(span.From) }
+		overlaps := func(s timetext.TimeRange) bool { return s.From.Before(span.To) && !s.To.Before(span.From) }
 		if !isKnown(v) || v == 0 && r.result.Coverage != nil && !slices.ContainsFunc(r.result.Coverage, overlaps) {
 			values = append(values, math.NaN())
 			continue

@@ -4,6 +4,8 @@ import (
 	"net/url"
 	"slices"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Controls hold the state of the period picker and the filters of a served page.
@@ -45,7 +47,7 @@ type menu struct {
 }
 
 // view returns the controls for the selected period, which is zero if the request is invalid.
-func (c Controls) view(selected TimeRange) *controlsView {
+func (c Controls) view(selected timetext.TimeRange) *controlsView {
 	v := &controlsView{FieldType: "text", From: c.From, To: c.To, request: c, Menus: []menu{
 		{"bot", "Bot", "All bots", c.Bot, withChoice(c.Bots, c.Bot)},
 		{"channel", "Channel", "All channels", c.Channel, withChoice(c.Channels, c.Channel)},

@@ -6,12 +6,14 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 const monday, tuesday, saturday, sunday = 0, 1, 5, 6
 
 // heatmapOf returns the heatmap of a period in Rome that has the given messages, and data only in the covered ranges.
-func heatmapOf(t *testing.T, from, to string, messages *[7][24]float64, covered ...TimeRange) *heatmap {
+func heatmapOf(t *testing.T, from, to string, messages *[7][24]float64, covered ...timetext.TimeRange) *heatmap {
 	t.Helper()
 	p, err := ParsePeriod(from, to, pageNow, loadZone(t, "Europe/Rome"))
 	require.NoError(t, err)
@@ -45,7 +47,7 @@ func TestHeatmapCountsOnlyHoursWithData(t *testing.T) {
 		messages[monday][hour] = 30
 	}
 	h := heatmapOf(t, "2026-11", "2026-11", &messages,
-		TimeRange{inRome(2, 9, 0), inRome(2, 12, 5)}, TimeRange{inRome(16, 10, 0), inRome(16, 11, 30)})
+		timetext.TimeRange{From: inRome(2, 9, 0), To: inRome(2, 12, 5)}, timetext.TimeRange{From: inRome(16, 10, 0), To: inRome(16, 11, 30)})
 	var texts []string
 	for _, c := range h.Days[monday].Cells[8:14] {
 		texts = append(texts, c.Text)

@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // pageNow is a Wednesday.
@@ -37,14 +38,14 @@ func simulatedPage(t *testing.T) *Report {
 
 func TestPresetsSelectTheirPeriodsAndKeepTheFilters(t *testing.T) {
 	got := map[string]string{}
-	for _, preset := range (Controls{Bot: "a&b #1", Channel: "web", Now: pageNow}).view(TimeRange{}).Presets {
+	for _, preset := range (Controls{Bot: "a&b #1", Channel: "web", Now: pageNow}).view(timetext.TimeRange{}).Presets {
 		address, err := url.Parse(preset.URL)
 		require.NoError(t, err)
 		query := address.Query()
 		assert.Equal(t, []string{"report", "a&b #1", "web"}, []string{address.Path, query.Get("bot"), query.Get("channel")})
 		p, err := ParsePeriod(query.Get("from"), query.Get("to"), pageNow, time.UTC)
 		require.NoError(t, err)
-		got[preset.Text] = p.requested.displayName()
+		got[preset.Text] = rangeName(p.requested)
 	}
 	require.Equal(t, map[string]string{
 		"Today": "Wednesday, 16 December 2026", "Yesterday": "Tuesday, 15 December 2026", "Last 7 days": "10 to 16 December 2026",
@@ -58,7 +59,7 @@ func TestHeadingNamesEachDateOnce(t *testing.T) {
 		"today":            "16 December 2026, 00:00 to 10:00",
 		"2026-12-15 10:00": "15 December 2026, 10:00 to 16 December 2026, 10:00",
 	} {
-		assert.Equal(t, want, periodOf(t, from, "", pageNow).displayName())
+		assert.Equal(t, want, rangeName(periodOf(t, from, "", pageNow).TimeRange))
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 var (
@@ -21,7 +23,7 @@ var (
 
 // parseRelative parses a time that is relative to now: a duration such as 7d, "today", "yesterday", or an expression in Grafana's
 // syntax, such as now-1d/d. The units are case-sensitive, because m means minutes and M means months.
-func parseRelative(text string, now time.Time) (TimeRange, bool) {
+func parseRelative(text string, now time.Time) (timetext.TimeRange, bool) {
 	text = strings.ReplaceAll(text, " ", "")
 	var steps string
 	switch lower := strings.ToLower(text); {
@@ -52,9 +54,9 @@ func parseRelative(text string, now time.Time) (TimeRange, bool) {
 		}
 		switch {
 		case sign == "+":
-			span = TimeRange{shift(span.From, amount, unit), shift(span.To, amount, unit)}
+			span = timetext.TimeRange{From: shift(span.From, amount, unit), To: shift(span.To, amount, unit)}
 		case sign == "-":
-			span = TimeRange{shift(span.From, -amount, unit), shift(span.To, -amount, unit)}
+			span = timetext.TimeRange{From: shift(span.From, -amount, unit), To: shift(span.To, -amount, unit)}
 		case amount == 1:
 			span = wholeUnit(span.From, unit)
 		default:
@@ -84,17 +86,17 @@ func shift(t time.Time, amount int, unit string) time.Time {
 }
 
 // wholeUnit returns the second, minute, hour, day, week, month, quarter or year that contains t.
-func wholeUnit(t time.Time, unit string) TimeRange {
+func wholeUnit(t time.Time, unit string) timetext.TimeRange {
 	if seconds, ok := unitSeconds[unit]; ok {
 		// Truncate alone would ignore offsets such as +05:30.
 		_, east := t.Zone()
 		offset, length := time.Duration(east)*time.Second, time.Duration(seconds)*time.Second
 		first := t.Add(offset).Truncate(length).Add(-offset)
-		return TimeRange{first, first.Add(length)}
+		return timetext.TimeRange{From: first, To: first.Add(length)}
 	}
 	if months, ok := unitMonths[unit]; ok {
 		first := startOfDate(startOf(t, Month), -(int(t.Month()-1) % months), 0)
-		return TimeRange{first, startOfDate(first, months, 0)}
+		return timetext.TimeRange{From: first, To: startOfDate(first, months, 0)}
 	}
 	if unit == "w" {
 		return wholeStep(t, Week)

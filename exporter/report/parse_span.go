@@ -16,12 +16,12 @@ const timeExamples = `a day (2026-12-01), a month (2026-12), a time ("2026-12-01
 
 // ParseSpan parses the value of a time flag into the time range that it covers. A day, a month and a rounded relative time such as
 // now-1d/d cover that whole unit. For any other time, the range has zero length. Times without a zone are in zone.
-func ParseSpan(text string, zone *time.Location) (TimeRange, error) {
+func ParseSpan(text string, zone *time.Location) (timetext.TimeRange, error) {
 	return parseSpan(text, time.Now().In(zone))
 }
 
 // parseSpan is ParseSpan at the time now, in the zone of now.
-func parseSpan(text string, now time.Time) (TimeRange, error) {
+func parseSpan(text string, now time.Time) (timetext.TimeRange, error) {
 	text = strings.TrimSpace(text)
 	zone := now.Location()
 	if t, err := time.Parse(time.DateOnly, text); err == nil {
@@ -44,21 +44,21 @@ func parseSpan(text string, now time.Time) (TimeRange, error) {
 	if stamp, ok := timetext.Scan(text); ok {
 		return writtenSpan(text, stamp, now)
 	}
-	return TimeRange{}, notATime(text)
+	return timetext.TimeRange{}, notATime(text)
 }
 
 func notATime(text string) error { return fmt.Errorf("expected %s, but got %q", timeExamples, text) }
 
-func instant(t time.Time) TimeRange { return TimeRange{t, t} }
+func instant(t time.Time) timetext.TimeRange { return timetext.TimeRange{From: t, To: t} }
 
 // wholeStep returns the day, week or month that contains t.
-func wholeStep(t time.Time, step Step) TimeRange {
+func wholeStep(t time.Time, step Step) timetext.TimeRange {
 	first := startOf(t, step)
-	return TimeRange{first, startOfNext(first, step)}
+	return timetext.TimeRange{From: first, To: startOfNext(first, step)}
 }
 
 // writtenSpan returns the range of s, which was scanned from text. Without a date or a year, s means the latest such time up to now.
-func writtenSpan(text string, s timetext.Stamp, now time.Time) (TimeRange, error) {
+func writtenSpan(text string, s timetext.Stamp, now time.Time) (timetext.TimeRange, error) {
 	var candidates [][3]int // year, month and day, latest first
 	latest := true
 	switch {
@@ -70,7 +70,7 @@ func writtenSpan(text string, s timetext.Stamp, now time.Time) (TimeRange, error
 	case s.Order == timetext.Unknown:
 		date, err := yearLastDate(text, s)
 		if err != nil {
-			return TimeRange{}, err
+			return timetext.TimeRange{}, err
 		}
 		candidates, latest = append(candidates, date), false
 	case s.Date[0] == 0:
@@ -90,7 +90,7 @@ func writtenSpan(text string, s timetext.Stamp, now time.Time) (TimeRange, error
 		case timetext.NoSuchDate:
 			continue
 		case timetext.UnknownZone:
-			return TimeRange{}, fmt.Errorf("the time zone %s in %q is unknown or ambiguous; "+
+			return timetext.TimeRange{}, fmt.Errorf("the time zone %s in %q is unknown or ambiguous; "+
 				"use an offset such as +01:00 or a name such as Europe/Rome", s.Zone, text)
 		}
 		span := instant(t.In(now.Location()))
@@ -108,7 +108,7 @@ func writtenSpan(text string, s timetext.Stamp, now time.Time) (TimeRange, error
 			return span, nil
 		}
 	}
-	return TimeRange{}, notATime(text)
+	return timetext.TimeRange{}, notATime(text)
 }
 
 // localTime returns the time of s, whose date has the year first, in zone. It returns noon if s has no time of day.

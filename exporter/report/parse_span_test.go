@@ -131,7 +131,7 @@ func TestPrintedTimesCanBeReadBack(t *testing.T) {
 				require.Equal(t, instant(at), got, "%s in %s", text, name)
 			}
 			day := wholeStep(at, Day)
-			for _, text := range []string{at.Format(time.DateOnly), at.Format("2 January"), at.Format("2 January 2006"), day.displayName()} {
+			for _, text := range []string{at.Format(time.DateOnly), at.Format("2 January"), at.Format("2 January 2006"), rangeName(day)} {
 				got, err := parseSpan(text, now)
 				require.NoError(t, err)
 				require.Equal(t, day, got, "%s in %s", text, name)
@@ -198,5 +198,5 @@ func FuzzParseSpan(f *testing.F) {
 func TestEveryPeriodSince1970CanBeGroupedByDay(t *testing.T) {
 	p, err := ParsePeriod("1970-01-01", "9999-12-31", time.Date(2079, 1, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(t, err)
-	require.True(t, p.splitsInto(maxRowSpans, Day))
+	require.True(t, splitsInto(p.TimeRange, maxRowSpans, Day))
 }

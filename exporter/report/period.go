@@ -7,48 +7,24 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Period is the time range of a report, in the report's time zone.
 type Period struct {
-	TimeRange
-	requested TimeRange // the range as requested, which may extend into the future
+	timetext.TimeRange
+	requested timetext.TimeRange // the range as requested, which may extend into the future
 
 	endsNow, startMoves bool          // the period ends at the current time, and its start depends on that time
 	afterPrevious       bool          // the previous period ends where this period starts, even if it has other weekdays
 	resolution          time.Duration // the ends of the previous period are rounded to this time; see roundedTo
 }
 
-// TimeRange is a time interval that includes From and excludes To.
-type TimeRange struct{ From, To time.Time }
-
-// Length returns the duration of s, rounded to the second.
-func (s TimeRange) Length() time.Duration { return s.To.Sub(s.From).Round(time.Second) }
-
 // epoch is the earliest time that an event or a sample can have.
 var epoch = time.Unix(0, 0)
 
-// since returns the part of s from t on. The result is empty if s ends before t.
-func (s TimeRange) since(t time.Time) TimeRange {
-	if t = t.In(s.From.Location()); s.From.Before(t) {
-		s.From = t
-	}
-	if s.To.Before(s.From) {
-		s.To = s.From
-	}
-	return s
-}
-
-// overlap returns the part of s that lies within other. The result is empty if there is none.
-func (s TimeRange) overlap(other TimeRange) TimeRange {
-	if end := other.To.In(s.To.Location()); end.Before(s.To) {
-		s.To = end
-	}
-	return s.since(other.From)
-}
-
 // totalLength returns the sum of the lengths of the ranges.
-func totalLength(list []TimeRange) (total time.Duration) {
+func totalLength(list []timetext.TimeRange) (total time.Duration) {
 	for _, s := range list {
 		total += s.Length()
 	}
@@ -57,13 +33,8 @@ func totalLength(list []TimeRange) (total time.Duration) {
 
 func isMidnight(t time.Time) bool { return t.Equal(startOf(t, Day)) }
 
-// wholeDays reports whether s starts and ends at midnight.
-func (s TimeRange) wholeDays() bool { return isMidnight(s.From) && isMidnight(s.To) }
-
-func (s TimeRange) String() string {
-	const layout = "2006-01-02 15:04"
-	return "from " + s.From.Format(layout) + " to " + s.To.Format(layout)
-}
+// isWholeDays reports whether s starts and ends at midnight.
+func isWholeDays(s timetext.TimeRange) bool { return isMidnight(s.From) && isMidnight(s.To) }
 
 // Step is a calendar unit into which a period can be split.
 type Step string
@@ -98,7 +69,7 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	var p Period
 	if from == "" && to == "" {
 		monday := startOf(now, Week)
-		p.requested = TimeRange{startOfDate(monday, 0, -7), monday}
+		p.requested = timetext.TimeRange{From: startOfDate(monday, 0, -7), To: monday}
 		p.TimeRange = p.requested
 		return p, nil
 	}
@@ -109,7 +80,7 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	if err != nil {
 		return p, fmt.Errorf("invalid --from: %w", err)
 	}
-	last := TimeRange{To: startOfNext(now, Day)}
+	last := timetext.TimeRange{To: startOfNext(now, Day)}
 	// If the period starts in the middle of a day, end it now rather than at the coming midnight,
 	// so that the previous period has the same length.
 	if !first.From.Equal(startOf(first.From, Day)) {
@@ -120,7 +91,7 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 			return p, fmt.Errorf("invalid --to: %w", err)
 		}
 	}
-	p.requested = TimeRange{first.From, last.To}
+	p.requested = timetext.TimeRange{From: first.From, To: last.To}
 	p.TimeRange = p.requested
 	if p.To.After(now) {
 		p.To = now
@@ -145,17 +116,17 @@ func movesWithTheClock(text string, now time.Time) bool {
 
 // Split divides the period into days, weeks or months. The first and last spans may be partial. For
 // an empty Step, it returns the whole period as one span.
-func (p Period) Split(by Step) []TimeRange {
+func (p Period) Split(by Step) []timetext.TimeRange {
 	if by == "" {
-		return []TimeRange{p.TimeRange}
+		return []timetext.TimeRange{p.TimeRange}
 	}
-	var list []TimeRange
+	var list []timetext.TimeRange
 	for at := p.From; at.Before(p.To); {
 		end := startOfNext(at, by)
 		if end.After(p.To) {
 			end = p.To
 		}
-		list = append(list, TimeRange{at, end})
+		list = append(list, timetext.TimeRange{From: at, To: end})
 		at = end
 	}
 	return list
@@ -168,7 +139,7 @@ const (
 )
 
 // splitsInto reports whether Split would return at most limit spans.
-func (s TimeRange) splitsInto(limit int, by Step) bool {
+func splitsInto(s timetext.TimeRange, limit int, by Step) bool {
 	at := s.From
 	for ; limit > 0 && at.Before(s.To); limit-- {
 		at = startOfNext(at, by)
@@ -178,10 +149,10 @@ func (s TimeRange) splitsInto(limit int, by Step) bool {
 
 // chartSpans splits the period for a chart, and returns the step that it used. It chooses a longer
 // step if there would be more than maxChartSpans. A chart starts in 1970 at the earliest.
-func (p Period) chartSpans(by Step) ([]TimeRange, Step) {
-	p.TimeRange = p.since(epoch)
+func (p Period) chartSpans(by Step) ([]timetext.TimeRange, Step) {
+	p.TimeRange = p.Since(epoch)
 	steps := []Step{fiveMinutes, hour, Day, Week, Month, quarter, year}
-	for i := slices.Index(steps, by); by != year && !p.splitsInto(maxChartSpans, by); i++ {
+	for i := slices.Index(steps, by); by != year && !splitsInto(p.TimeRange, maxChartSpans, by); i++ {
 		by = steps[i+1]
 	}
 	return p.Split(by), by

@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // hourly returns a source with one user message per hour.
@@ -148,7 +149,7 @@ func TestPointsMatchTheDisplayedValuesAndPercentagesAreExact(t *testing.T) {
 // single value has no chart.
 func TestChartsScaleByUnit(t *testing.T) {
 	day := time.Date(2026, 12, 7, 0, 0, 0, 0, time.UTC)
-	r := &Report{ChartSpans: []TimeRange{wholeStep(day, Day), wholeStep(day.AddDate(0, 0, 1), Day)}, result: &Result{}}
+	r := &Report{ChartSpans: []timetext.TimeRange{wholeStep(day, Day), wholeStep(day.AddDate(0, 0, 1), Day)}, result: &Result{}}
 	heights := func(unit collectors.Unit, course ...float64) (list []float64) {
 		if c := r.chart(&Row{Unit: unit, Previous: math.NaN(), ChartValues: course}); c != nil {
 			for _, step := range c.Steps {

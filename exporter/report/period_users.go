@@ -67,7 +67,7 @@ func (r *Report) userNote() string {
 	retention := r.result.userRetention
 	switch {
 	case !r.showsRollingUsers():
-		if retention == 0 || r.Period.since(r.result.Coverage[0].From).Length() <= retention {
+		if retention == 0 || r.Period.Since(r.result.Coverage[0].From).Length() <= retention {
 			return ""
 		}
 		return "A user who returns after more than " + model.Duration(retention).String() + " is counted again."

@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // act is something that a user does, in a chat of its own.
@@ -39,7 +40,7 @@ func sourceOfActs(zone *time.Location, acts []act, until time.Time) *Events {
 }
 
 // countUsers counts the users of a span with sets, as deploy/docs/reference/kpis.md defines them.
-func countUsers(acts []act, s TimeRange) map[string]int {
+func countUsers(acts []act, s timetext.TimeRange) map[string]int {
 	sets, last := map[string]map[string]bool{}, map[string]time.Time{}
 	for _, a := range acts {
 		id := a.user + " " + a.device

@@ -1,19 +1,23 @@
 package report
 
-import "time"
+import (
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
 
 // Previous returns the time range that s is compared with, where s is the period or a part of it.
 // If the period consists of whole months, s is shifted back by that many months. If it consists of up to
 // seven whole days, s is shifted back by a week, because traffic depends on the weekday. Otherwise, it
 // is shifted back by the period's length. If s is a day or week with dates that the earlier month
 // lacks, such as the 31st, the result is empty.
-func (p Period) Previous(s TimeRange) TimeRange {
+func (p Period) Previous(s timetext.TimeRange) timetext.TimeRange {
 	previous := p.unroundedPrevious(s)
-	return TimeRange{p.round(previous.From), p.round(previous.To)}
+	return timetext.TimeRange{From: p.round(previous.From), To: p.round(previous.To)}
 }
 
-func (p Period) unroundedPrevious(s TimeRange) TimeRange {
-	b := TimeRange{p.shiftBack(s.From), p.shiftBack(s.To)}
+func (p Period) unroundedPrevious(s timetext.TimeRange) timetext.TimeRange {
+	b := timetext.TimeRange{From: p.shiftBack(s.From), To: p.shiftBack(s.To)}
 	isMonthStart := func(t time.Time) bool { return t.Equal(startOf(t, Month)) }
 	if !p.wholeMonths() || s.From.Equal(p.From) && s.To.Equal(p.To) || isMonthStart(s.From) && isMonthStart(s.To) {
 		return b
@@ -21,7 +25,7 @@ func (p Period) unroundedPrevious(s TimeRange) TimeRange {
 	last := startOf(s.To, Day)
 	b.To = startOfDate(b.From, 0, daysBetween(s.From, last)).Add(s.To.Sub(last))
 	if b.From.Day() != s.From.Day() || b.To.After(p.From) {
-		return TimeRange{b.From, b.From}
+		return timetext.TimeRange{From: b.From, To: b.From}
 	}
 	return b
 }
@@ -33,7 +37,7 @@ func (p Period) wholeMonths() bool {
 
 func (p Period) shiftBack(t time.Time) time.Time {
 	from, to := p.requested.From, p.requested.To
-	if !p.requested.wholeDays() {
+	if !isWholeDays(p.requested) {
 		return t.Add(-to.Sub(from))
 	}
 	today := startOf(t, Day)
@@ -70,7 +74,7 @@ func (p Period) suitedTo(offer Offer) Period {
 // interval of the data stays as it is, because nothing was counted after it.
 func (p Period) roundedTo(resolution time.Duration, dataEnd time.Time) Period {
 	p.resolution = resolution
-	rounded := TimeRange{p.round(p.From), p.round(p.To)}
+	rounded := timetext.TimeRange{From: p.round(p.From), To: p.round(p.To)}
 	if lastInterval := p.To.Truncate(resolution).Add(resolution); !lastInterval.Before(dataEnd) {
 		rounded.To = p.To
 	}

@@ -8,11 +8,13 @@ import (
 
 	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
 	"github.com/prometheus/common/model"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // coverage returns the parts of s for which Prometheus has data. There can be gaps because
 // Prometheus was set up late, has a short retention period or was down.
-func (p *Prometheus) coverage(ctx context.Context, s TimeRange) ([]TimeRange, error) {
+func (p *Prometheus) coverage(ctx context.Context, s timetext.TimeRange) ([]timetext.TimeRange, error) {
 	const steps = 5000 // points per query; Prometheus rejects more than 11,000
 	step := max(s.Length()/steps, time.Minute).Round(time.Minute)
 	list, err := p.sampledSpans(ctx, s, step)
@@ -23,7 +25,7 @@ func (p *Prometheus) coverage(ctx context.Context, s TimeRange) ([]TimeRange, er
 		return nil, p.explainNoData(ctx, s.To)
 	}
 	if first := list[0].From; first.After(s.From) { // the report prints when the data starts, so find that time more precisely
-		exact, err := p.sampledSpans(ctx, TimeRange{first.Add(-step), first}, max(step/steps, time.Second))
+		exact, err := p.sampledSpans(ctx, timetext.TimeRange{From: first.Add(-step), To: first}, max(step/steps, time.Second))
 		if err != nil {
 			return nil, err
 		}
@@ -36,7 +38,7 @@ func (p *Prometheus) coverage(ctx context.Context, s TimeRange) ([]TimeRange, er
 
 // sampledSpans returns the parts of the time range s in which Prometheus has KPI samples. The step
 // argument is the precision of their start and end times.
-func (p *Prometheus) sampledSpans(ctx context.Context, s TimeRange, step time.Duration) (list []TimeRange, err error) {
+func (p *Prometheus) sampledSpans(ctx context.Context, s timetext.TimeRange, step time.Duration) (list []timetext.TimeRange, err error) {
 	const lookback = 5 * time.Minute // Prometheus's default lookback delta
 	text, err := p.Writer.KPIsExposed(max(step, lookback))
 	if err != nil {
@@ -57,7 +59,7 @@ func (p *Prometheus) sampledSpans(ctx context.Context, s TimeRange, step time.Du
 				if n := len(list) - 1; n >= 0 && at.Sub(list[n].To) <= step {
 					list[n].To = at
 				} else {
-					list = append(list, TimeRange{at, at})
+					list = append(list, timetext.TimeRange{From: at, To: at})
 				}
 			}
 		}
@@ -72,7 +74,7 @@ func (p *Prometheus) explainNoData(ctx context.Context, end time.Time) error {
 	first, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.KPIsExposed(24 * time.Hour) }, now)
 	if err == nil && len(first) > 0 {
 		// Suggest starting yesterday, because today may be only minutes old.
-		return &NoDataError{Available: TimeRange{now.AddDate(0, 0, -1), now},
+		return &NoDataError{Available: timetext.TimeRange{From: now.AddDate(0, 0, -1), To: now},
 			message: fmt.Sprintf("Prometheus has recent bot metrics, but none for the period ending %s; try --from=%s",
 				end.Format(time.DateTime), now.AddDate(0, 0, -1).Format(time.DateOnly))}
 	}

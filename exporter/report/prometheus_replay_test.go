@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // fakePrometheus replays the values that were recorded from another Source. Any other query has an
@@ -22,7 +23,7 @@ import (
 type fakePrometheus struct {
 	v1.API
 	numbers      map[string]model.Vector // keyed by query and evaluation time
-	scraped      []TimeRange             // times during which the exporter was scraped
+	scraped      []timetext.TimeRange    // times during which the exporter was scraped
 	replicated   bool                    // simulates two exporter replicas, so only queries that merge replicas have results
 	alignsRanges bool                    // range queries are aligned to multiples of the step
 	alerts       map[string]model.Vector
@@ -174,7 +175,7 @@ func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
 	o := Options{Period: p, By: []string{"channel", "day"}, ChartStep: Day, Value: ChatValue{4, "EUR"}}
 	alerts := []Alert{{"BotSilent", "", 2, 900}, {"BotCSATLow", "shop", 1, 300}, {"BotModelErrorsHigh", "bank", 0, 300}, {"BotModelErrorsHigh", "shop", 3, 300}}
 	known := &fakePrometheus{numbers: map[string]model.Vector{}}
-	known.scraped = []TimeRange{{time.Date(2026, 3, 20, 8, 0, 0, 0, time.UTC), time.Date(2026, 4, 3, 0, 0, 0, 0, time.UTC)}}
+	known.scraped = []timetext.TimeRange{{From: time.Date(2026, 3, 20, 8, 0, 0, 0, time.UTC), To: time.Date(2026, 4, 3, 0, 0, 0, 0, time.UTC)}}
 	want, err := Make(t.Context(), recordingSource{alertSource{metricsOnly{events}, []Alert{alerts[0], alerts[2], alerts[1], alerts[3]}}, known}, o)
 	require.NoError(t, err)
 
@@ -208,13 +209,13 @@ func TestPrometheusCoverageFindsGaps(t *testing.T) {
 	day := func(n int) time.Time { return time.Date(2026, 1, n, 0, 0, 0, 0, time.UTC) }
 	begins := day(2).Add(6*time.Hour + 30*time.Minute + 20*time.Second)
 	for _, c := range []struct {
-		asked         TimeRange
-		scraped, want []TimeRange
+		asked         timetext.TimeRange
+		scraped, want []timetext.TimeRange
 		step          time.Duration // allowed error for every boundary except the start of the data
 	}{
-		{TimeRange{day(1), day(8)}, []TimeRange{{day(-9), day(20)}}, []TimeRange{{day(1), day(8)}}, 0},
-		{TimeRange{day(1), day(8)}, []TimeRange{{begins, day(4)}, {day(5), day(6)}}, []TimeRange{{begins, day(4)}, {day(5), day(6)}}, 5 * time.Minute},
-		{TimeRange{day(1), day(100)}, []TimeRange{{begins, day(60)}, {day(61), day(200)}}, []TimeRange{{begins, day(60)}, {day(61), day(100)}}, 30 * time.Minute},
+		{timetext.TimeRange{From: day(1), To: day(8)}, []timetext.TimeRange{{From: day(-9), To: day(20)}}, []timetext.TimeRange{{From: day(1), To: day(8)}}, 0},
+		{timetext.TimeRange{From: day(1), To: day(8)}, []timetext.TimeRange{{From: begins, To: day(4)}, {From: day(5), To: day(6)}}, []timetext.TimeRange{{From: begins, To: day(4)}, {From: day(5), To: day(6)}}, 5 * time.Minute},
+		{timetext.TimeRange{From: day(1), To: day(100)}, []timetext.TimeRange{{From: begins, To: day(60)}, {From: day(61), To: day(200)}}, []timetext.TimeRange{{From: begins, To: day(60)}, {From: day(61), To: day(100)}}, 30 * time.Minute},
 	} {
 		have, err := (&Prometheus{API: &fakePrometheus{scraped: c.scraped}, Writer: fakeWriter("")}).coverage(t.Context(), c.asked)
 		require.NoError(t, err)
@@ -231,7 +232,7 @@ func TestPrometheusCoverageFindsGaps(t *testing.T) {
 func TestAdjacentSpansShareRangeQueries(t *testing.T) {
 	p, err := ParsePeriod("2026-01-01", "2026-04-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome"))
 	require.NoError(t, err)
-	spans := append(p.Split(Day), TimeRange{p.From, p.From}) // an empty span stands for a date that the previous month lacks
+	spans := append(p.Split(Day), timetext.TimeRange{From: p.From, To: p.From}) // an empty span stands for a date that the previous month lacks
 	runs, err := (&Prometheus{API: &fakePrometheus{}}).runs(t.Context(), spans)
 	require.NoError(t, err)
 	var lengths []int
@@ -251,11 +252,11 @@ func TestAdjacentSpansShareRangeQueries(t *testing.T) {
 func TestPrometheusErrorsSuggestRemedy(t *testing.T) {
 	p, err := ParsePeriod("2026-03-02", "2026-03-04", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(t, err)
-	scraped := []TimeRange{p.TimeRange}
+	scraped := []timetext.TimeRange{p.TimeRange}
 	failing := func(kind v1.ErrorType) *fakePrometheus { return &fakePrometheus{err: &v1.Error{Type: kind, Msg: "no"}} }
 	for wantErr, s := range map[string]*fakePrometheus{
 		"has fewer than two samples in the period; choose a longer period":                                         {scraped: scraped},
-		"has recent bot metrics, but none for the period ending 2026-03-05 00:00:00; try --from=20":                {scraped: []TimeRange{{time.Now().Add(-time.Hour), time.Now()}}},
+		"has recent bot metrics, but none for the period ending 2026-03-05 00:00:00; try --from=20":                {scraped: []timetext.TimeRange{{From: time.Now().Add(-time.Hour), To: time.Now()}}},
 		"has no data for the period ending 2026-03-05 00:00:00, probably because of its retention":                 {},
 		"no bot metrics for the period ending 2026-03-05 00:00:00, but it has data for the jobs node, nats; check": {jobs: model.LabelValues{"node", "nats"}},
 		"its results may be incomplete: a; b":                                                                      {warnings: v1.Warnings{"a", "b"}},

@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Prometheus is a Source that queries a Prometheus server. Its values are estimates, because
@@ -46,7 +47,7 @@ type QueryWriter interface {
 func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 	a := &Result{Estimated: true}
 	var err error
-	if a.Coverage, err = p.coverage(ctx, TimeRange{q.Previous.From, q.Period.To}.since(epoch)); err != nil {
+	if a.Coverage, err = p.coverage(ctx, timetext.TimeRange{From: q.Previous.From, To: q.Period.To}.Since(epoch)); err != nil {
 		if noData := (*NoDataError)(nil); errors.As(err, &noData) {
 			noData.Period = q.Period
 		}
@@ -112,7 +113,7 @@ func (p *Prometheus) details(ctx context.Context, writer QueryWriter, q *Query, 
 }
 
 // pairs returns the bots and channels that have series in the period.
-func (p *Prometheus) pairs(ctx context.Context, writer QueryWriter, period TimeRange) (list []Pair, err error) {
+func (p *Prometheus) pairs(ctx context.Context, writer QueryWriter, period timetext.TimeRange) (list []Pair, err error) {
 	series, err := p.queryInstant(ctx, func() (string, error) {
 		return writer.Report(collectors.Chats, period.Length(), "", metric.Bot, metric.Channel)
 	}, period.To)
@@ -125,7 +126,7 @@ func (p *Prometheus) pairs(ctx context.Context, writer QueryWriter, period TimeR
 // queryAll fetches the value of each KPI in q for each of its time spans, and stores the values in
 // the given Result.
 func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query, a *Result) error {
-	spans := make([]TimeRange, len(q.Spans))
+	spans := make([]timetext.TimeRange, len(q.Spans))
 	for i, s := range q.Spans {
 		spans[i] = a.sampledPart(s)
 	}
@@ -150,12 +151,12 @@ func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query,
 // sampledPart cuts off the part of s that is long before the first sample, so that the cost of a query
 // does not grow with a period that starts in the distant past. The margin is wider than the
 // imprecision of the coverage.
-func (a *Result) sampledPart(s TimeRange) TimeRange {
-	return s.since(a.Coverage[0].From.Add(-maxQueryRange))
+func (a *Result) sampledPart(s timetext.TimeRange) timetext.TimeRange {
+	return s.Since(a.Coverage[0].From.Add(-maxQueryRange))
 }
 
 // alerts queries the alerts that fired during s and stores them in the given Result, longest first.
-func (p *Prometheus) alerts(ctx context.Context, s TimeRange, a *Result) error {
+func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, a *Result) error {
 	times := map[string]float64{}
 	for _, began := range []bool{true, false} {
 		list, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.Alerts(s.Length(), began) }, s.To)

@@ -5,13 +5,15 @@ import (
 	"time"
 
 	v1 "github.com/prometheus/client_golang/api/prometheus/v1"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // spanRun is a sequence of adjacent time spans of equal length, such as consecutive days. A single
 // range query can fetch all of them.
 type spanRun struct {
-	TimeRange       // the first span
-	indexes   []int // index of each span in Query.Spans
+	timetext.TimeRange       // the first span
+	indexes            []int // index of each span in Query.Spans
 }
 
 // queryRange returns the start, end and step of a range query that is evaluated at the end of each
@@ -33,7 +35,7 @@ const maxQueryRange = 30 * 24 * time.Hour
 // query can fetch each group. Some servers shift the timestamps of range queries (see
 // keepsTimestamps). In that case, each span gets a group of its own and is fetched with an instant
 // query.
-func (p *Prometheus) runs(ctx context.Context, spans []TimeRange) ([]spanRun, error) {
+func (p *Prometheus) runs(ctx context.Context, spans []timetext.TimeRange) ([]spanRun, error) {
 	var list []spanRun
 	for i, s := range spans {
 		if !s.From.Before(s.To) {

@@ -9,11 +9,12 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // timelineStep returns the precision with which the times of releases and alerts in s are found. It is
 // a multiple of five minutes, which is the resolution of [QueryWriter.Alerts].
-func timelineStep(s TimeRange) time.Duration {
+func timelineStep(s timetext.TimeRange) time.Duration {
 	const unit, maxSteps = 5 * time.Minute, 2500
 	return (s.Length()/maxSteps/unit + 1) * unit
 }
@@ -41,7 +42,7 @@ func (p *Prometheus) releases(ctx context.Context, writer QueryWriter, q *Query,
 }
 
 // alertDates finds the times at which the alerts of the given Result fired during s.
-func (p *Prometheus) alertDates(ctx context.Context, s TimeRange, a *Result) error {
+func (p *Prometheus) alertDates(ctx context.Context, s timetext.TimeRange, a *Result) error {
 	if len(a.Alerts) == 0 {
 		return nil
 	}
@@ -56,8 +57,9 @@ func (p *Prometheus) alertDates(ctx context.Context, s TimeRange, a *Result) err
 
 // positiveSpans evaluates a query at the end of each step of s. For each alert name and bot, it returns
 // the consecutive steps in which the result is positive.
-func (p *Prometheus) positiveSpans(ctx context.Context, text string, s TimeRange, step time.Duration) (map[alertID][]TimeRange, error) {
-	found, chunk := map[alertID][]TimeRange{}, maxQueryRange/step*step
+func (p *Prometheus) positiveSpans(ctx context.Context, text string, s timetext.TimeRange,
+	step time.Duration) (map[alertID][]timetext.TimeRange, error) {
+	found, chunk := map[alertID][]timetext.TimeRange{}, maxQueryRange/step*step
 	for from := s.From.Add(step); !from.After(s.To); from = from.Add(chunk + step) {
 		matrix, err := p.queryRange(ctx, text, v1.Range{Start: from, End: from.Add(min(chunk, s.To.Sub(from)/step*step)), Step: step})
 		if err != nil {
@@ -72,7 +74,7 @@ func (p *Prometheus) positiveSpans(ctx context.Context, text string, s TimeRange
 				case last >= 0 && end.Sub(list[last].To) <= step:
 					list[last].To = end
 				default:
-					found[id] = append(list, TimeRange{end.Add(-step), end})
+					found[id] = append(list, timetext.TimeRange{From: end.Add(-step), To: end})
 				}
 			}
 		}

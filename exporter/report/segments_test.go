@@ -14,6 +14,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // segmentChats adds chats of the shop bot to a segment. The first ones are escalated, and the others are contained.
@@ -178,7 +179,7 @@ func TestSegmentNamesStayText(t *testing.T) {
 }
 
 func TestPrometheusAndEventsGiveSameSegmentsAsText(t *testing.T) {
-	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []TimeRange{parsePeriod(t, "2026-03-20", "2026-03-25").TimeRange}}
+	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{parsePeriod(t, "2026-03-20", "2026-03-25").TimeRange}}
 	want := makeReport(t, recordingSource{simulated(6, 5, nil), server}, "2026-03-23", "2026-03-24", "UTC")
 	have := makeReport(t, &Prometheus{server, fakeWriter("single"), fakeWriter("merged")}, "2026-03-23", "2026-03-24", "UTC")
 	require.Len(t, tableLines(want, "Segments"), 1+5)

@@ -7,16 +7,17 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // change is a statistically significant change of one bot's KPI.
 type change struct {
-	Row                    // the bot's row; if only one step of its chart changed, Value and Previous are about that step
-	span         TimeRange // the step in which the change happened; a lasting change has only the end of the period
-	when         string    // a phrase for the step, such as "on Monday, 7 December"; empty for the whole period
-	significance float64   // see kpiByBot.improvement
-	ofPeriod     *Row      // the bot's row for the whole period
-	cases        float64   // the sample size of the step; 0 for the whole period
+	Row                             // the bot's row; if only one step of its chart changed, Value and Previous are about that step
+	span         timetext.TimeRange // the step in which the change happened; a lasting change has only the end of the period
+	when         string             // a phrase for the step, such as "on Monday, 7 December"; empty for the whole period
+	significance float64            // see kpiByBot.improvement
+	ofPeriod     *Row               // the bot's row for the whole period
+	cases        float64            // the sample size of the step; 0 for the whole period
 }
 
 func (c *change) bot() string { return c.Group[0] }
@@ -162,8 +163,8 @@ func (r *Report) changesOf(k *kpiByBot) (list []change) {
 
 // spanOfChange returns the step that accounts for the change of a row, such as the day of an outage. If there is no such step, the
 // result has no start, because the change may have begun at any time, even before the period.
-func (r *Report) spanOfChange(k *kpiByBot, row, sample *Row) TimeRange {
-	lasting := TimeRange{To: r.Period.To}
+func (r *Report) spanOfChange(k *kpiByBot, row, sample *Row) timetext.TimeRange {
+	lasting := timetext.TimeRange{To: r.Period.To}
 	worst := r.worstStep(k, row, sample)
 	if worst == nil {
 		return lasting

@@ -11,6 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Source provides historical KPI values.
@@ -20,10 +21,10 @@ type Source interface {
 
 // Query requests the value of each KPI for each time span, grouped by labels.
 type Query struct {
-	Period     TimeRange // the period of the report
-	Previous   TimeRange // the period that it is compared with
+	Period     timetext.TimeRange // the period of the report
+	Previous   timetext.TimeRange // the period that it is compared with
 	KPIs       []collectors.KPI
-	Spans      []TimeRange
+	Spans      []timetext.TimeRange
 	ChartSpans int              // how many of the last Spans are only for charts; see hasChartValues
 	By         []metric.Label   // labels to group every KPI by: bot, channel, both or neither
 	UserWindow string           // rolling window for unique users, such as 7d
@@ -38,12 +39,12 @@ type Query struct {
 
 // Offer describes what a Source can provide.
 type Offer struct {
-	Coverage []TimeRange // as in Result
+	Coverage []timetext.TimeRange // as in Result
 	// Resolution is the time at whose multiples a span must start and end. It is 0 if any time will do.
 	Resolution time.Duration
 	// CountsUsers reports whether the source can count the unique users of a range that starts at midnight. It
 	// is nil if the source has only rolling windows.
-	CountsUsers func(TimeRange) bool
+	CountsUsers func(timetext.TimeRange) bool
 }
 
 // adaptTo changes the spans and the KPIs of the query to suit a source. The source calls it as soon as it knows
@@ -63,7 +64,7 @@ func (q *Query) windowSuffix(k *collectors.KPI) string {
 }
 
 // spansOf returns the time spans for which k is requested.
-func (q *Query) spansOf(k *collectors.KPI) []TimeRange {
+func (q *Query) spansOf(k *collectors.KPI) []timetext.TimeRange {
 	if hasChartValues(k) {
 		return q.Spans
 	}
@@ -75,7 +76,7 @@ func (q *Query) spansOf(k *collectors.KPI) []TimeRange {
 func hasChartValues(k *collectors.KPI) bool { return len(k.GroupBy) == 0 || k.NoDirection }
 
 // tableSpans returns the time spans that are not only for charts.
-func (q *Query) tableSpans() []TimeRange { return q.Spans[:len(q.Spans)-q.ChartSpans] }
+func (q *Query) tableSpans() []timetext.TimeRange { return q.Spans[:len(q.Spans)-q.ChartSpans] }
 
 // labels returns the labels by which k is grouped.
 func (q *Query) labels(k *collectors.KPI) []metric.Label {
@@ -85,26 +86,28 @@ func (q *Query) labels(k *collectors.KPI) []metric.Label {
 // Result holds the KPI values that answer a Query. If nothing was counted for some time span and
 // label values, their entry is missing rather than zero.
 type Result struct {
-	Coverage        []TimeRange             // time ranges that have data, in order; nil means all times
-	First           time.Time               // time of the first event, which may precede the time it was stored; zero if unknown
-	Estimated       bool                    // the values are estimated from samples rather than counted exactly
-	SinglePass      bool                    // the source cannot be read again
-	Summary         *Result                 // result for Query.Summary
-	Tables          *Result                 // result for Query.Tables
-	Releases        []Release               // releases in the period
-	RulesEvaluated  bool                    // alerting rules were evaluated during the period
-	Alerts          []Alert                 // alerts that fired during the period, longest first
-	BadlyRated      []BadlyRated            // one element for each span that is not for charts; nil if the source cannot link ratings to chats
-	Pairs           []Pair                  // the bots and channels that have data, regardless of Query.Filter; may be nil without a filter
-	About, Warnings []string                // a description of the input and the warnings about it, as plain text
-	file            *fileInput              // nil unless the events come from a file
-	expired         *expiry                 // nil unless the events come from a stream that has lost its oldest events
-	fromHistory     bool                    // the source is a History, in which the data of a gap in Coverage is lost
-	stalls          history.Stalls          // the times at which events were not counted, because the NATS clock had been ahead
-	userRetention   time.Duration           // how long inactive users are remembered; 0 if unknown
-	usersForgotten  time.Time               // when the exporter last forgot its users; zero if that is unknown
-	windows         recordedWindows         // nil unless the source is a History
-	firing          map[alertID][]TimeRange // when each of the Alerts fired
+	Coverage       []timetext.TimeRange // time ranges that have data, in order; nil means all times
+	First          time.Time            // time of the first event, which may precede the time it was stored; zero if unknown
+	Estimated      bool                 // the values are estimated from samples rather than counted exactly
+	SinglePass     bool                 // the source cannot be read again
+	Summary        *Result              // result for Query.Summary
+	Tables         *Result              // result for Query.Tables
+	Releases       []Release            // releases in the period
+	RulesEvaluated bool                 // alerting rules were evaluated during the period
+	Alerts         []Alert              // alerts that fired during the period, longest first
+	// BadlyRated has one element for each span that is not for charts; nil if the source cannot link ratings to chats.
+	BadlyRated []BadlyRated
+	// Pairs has the bots and channels that have data, regardless of Query.Filter; may be nil without a filter.
+	Pairs           []Pair
+	About, Warnings []string                         // a description of the input and the warnings about it, as plain text
+	file            *fileInput                       // nil unless the events come from a file
+	expired         *expiry                          // nil unless the events come from a stream that has lost its oldest events
+	fromHistory     bool                             // the source is a History, in which the data of a gap in Coverage is lost
+	stalls          history.Stalls                   // the times at which events were not counted, because the NATS clock had been ahead
+	userRetention   time.Duration                    // how long inactive users are remembered; 0 if unknown
+	usersForgotten  time.Time                        // when the exporter last forgot its users; zero if that is unknown
+	windows         recordedWindows                  // nil unless the source is a History
+	firing          map[alertID][]timetext.TimeRange // when each of the Alerts fired
 	values          map[cell]float64
 }
 
@@ -115,9 +118,9 @@ func (a *Result) ofSameInput() *Result {
 
 // NoDataError is the error that Make returns if the source has data, but none in the period.
 type NoDataError struct {
-	Period    TimeRange // the period of the report
-	Available TimeRange // a time range that has data, in the time zone of the period
-	message   string    // replaces the default error text
+	Period    timetext.TimeRange // the period of the report
+	Available timetext.TimeRange // a time range that has data, in the time zone of the period
+	message   string             // replaces the default error text
 }
 
 func (e *NoDataError) Error() string {
@@ -129,32 +132,32 @@ func (e *NoDataError) Error() string {
 }
 
 // checkCoverage returns a NoDataError if s lies entirely outside the range of the data.
-func (a *Result) checkCoverage(s TimeRange) error {
+func (a *Result) checkCoverage(s timetext.TimeRange) error {
 	if len(a.Coverage) == 0 {
 		return nil
 	}
 	zone := s.From.Location()
-	known := TimeRange{a.Coverage[0].From.In(zone), a.Coverage[len(a.Coverage)-1].To.In(zone)}
+	known := timetext.TimeRange{From: a.Coverage[0].From.In(zone), To: a.Coverage[len(a.Coverage)-1].To.In(zone)}
 	if known.From.After(s.To) || known.To.Before(s.From) {
 		return &NoDataError{Period: s, Available: known}
 	}
 	return nil
 }
 
-// tolerance returns how much data may be missing at the start or end of a time range that still
+// gapTolerance returns how much data may be missing at the start or end of a time range that still
 // counts as complete. It is 2% of the range's length.
-func (s TimeRange) tolerance() time.Duration { return s.Length() / 50 }
+func gapTolerance(s timetext.TimeRange) time.Duration { return s.Length() / 50 }
 
 // gap returns a gap in the data of s, and reports whether there is one. It ignores gaps that take no
-// more than s.tolerance(). For Prometheus, it also ignores gaps in the middle of s, because counters
+// more than gapTolerance(s). For Prometheus, it also ignores gaps in the middle of s, because counters
 // are cumulative and the next sample includes the missed increase. A zero From or To in the result
 // means that the gap is unbounded on that side.
-func (a *Result) gap(s TimeRange) (gap TimeRange, ok bool) {
+func (a *Result) gap(s timetext.TimeRange) (gap timetext.TimeRange, ok bool) {
 	if a.Coverage == nil {
 		return gap, false
 	}
 	for i := range len(a.Coverage) + 1 {
-		gap = TimeRange{}
+		gap = timetext.TimeRange{}
 		if i > 0 {
 			gap.From = a.Coverage[i-1].To
 		}
@@ -162,22 +165,22 @@ func (a *Result) gap(s TimeRange) (gap TimeRange, ok bool) {
 			gap.To = a.Coverage[i].From
 		}
 		endless := gap.To.IsZero()
-		begin := (i == 0 || !gap.From.After(s.From)) && (endless || gap.To.Sub(s.From) > s.tolerance())
-		end := (endless || !gap.To.Before(s.To)) && s.To.Sub(gap.From) > s.tolerance()
+		begin := (i == 0 || !gap.From.After(s.From)) && (endless || gap.To.Sub(s.From) > gapTolerance(s))
+		end := (endless || !gap.To.Before(s.To)) && s.To.Sub(gap.From) > gapTolerance(s)
 		if begin || end {
 			return gap, true
 		}
 	}
-	if holes := a.holes(s); totalLength(holes) > s.tolerance() {
+	if holes := a.holes(s); totalLength(holes) > gapTolerance(s) {
 		return holes[0], true
 	}
-	return TimeRange{}, false
+	return timetext.TimeRange{}, false
 }
 
 // holes returns the parts of s between the start and the end of the data whose events are lost.
-func (a *Result) holes(s TimeRange) (list []TimeRange) {
+func (a *Result) holes(s timetext.TimeRange) (list []timetext.TimeRange) {
 	for i := 1; i < len(a.Coverage) && a.fromHistory; i++ {
-		if hole := s.overlap(TimeRange{a.Coverage[i-1].To, a.Coverage[i].From}); hole.Length() > 0 {
+		if hole := s.Overlap(timetext.TimeRange{From: a.Coverage[i-1].To, To: a.Coverage[i].From}); hole.Length() > 0 {
 			list = append(list, hole)
 		}
 	}
@@ -185,8 +188,8 @@ func (a *Result) holes(s TimeRange) (list []TimeRange) {
 }
 
 // hasData reports whether the data covers any part of s.
-func (a *Result) hasData(s TimeRange) bool {
-	return slices.ContainsFunc(a.Coverage, func(c TimeRange) bool { return c.From.Before(s.To) && c.To.After(s.From) })
+func (a *Result) hasData(s timetext.TimeRange) bool {
+	return slices.ContainsFunc(a.Coverage, func(c timetext.TimeRange) bool { return c.From.Before(s.To) && c.To.After(s.From) })
 }
 
 // earlyEnd returns the time at which the data ends, and reports whether the report's period should
@@ -198,10 +201,10 @@ func (q *Query) earlyEnd(a *Result) (at time.Time, early bool) {
 		return at, false
 	}
 	at = a.Coverage[len(a.Coverage)-1].To
-	if !at.After(q.Period.From) || q.Period.To.Sub(at) <= q.Period.tolerance() {
+	if !at.After(q.Period.From) || q.Period.To.Sub(at) <= gapTolerance(q.Period) {
 		return at, false
 	}
-	_, missing := a.gap(TimeRange{q.Previous.From, at})
+	_, missing := a.gap(timetext.TimeRange{From: q.Previous.From, To: at})
 	return at, a.Estimated || !missing // always shorten for Prometheus, which has no unique user count after its last sample
 }
 

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/prometheus/common/model"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Alert summarizes how often and for how long an alert fired. Bot is empty if the alert is not
@@ -58,7 +60,7 @@ func (r *Report) alerts() Table {
 }
 
 // startTimes lists when the first few of the spans start.
-func startTimes(spans []TimeRange) string {
+func startTimes(spans []timetext.TimeRange) string {
 	const maxTimes = 3
 	var list []string
 	for _, s := range spans[:min(len(spans), maxTimes)] {

@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // fixedSource is a Source with fixed values, keyed by KPI name and then by label values joined with
@@ -78,7 +79,7 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 	p, err := ParsePeriod("2026-12-07", "2026-12-09", day(16), time.UTC)
 	require.NoError(t, err)
 	source := fixedSource{"Chats": {"": {1, 2, 3, 4, 5, 6}}}
-	r, err := Make(t.Context(), partialSource{source, []TimeRange{{day(-1), day(1)}, {day(2), day(16)}}}, Options{Period: p, By: []string{"day"}})
+	r, err := Make(t.Context(), partialSource{source, []timetext.TimeRange{{From: day(-1), To: day(1)}, {From: day(2), To: day(16)}}}, Options{Period: p, By: []string{"day"}})
 	require.NoError(t, err)
 	i := slices.IndexFunc(r.Rows, func(row Row) bool { return row.KPI == "Chats" })
 	text := ""
@@ -93,7 +94,7 @@ func TestGapInPreviousPeriodAffectsOnlyThatDay(t *testing.T) {
 // partialSource wraps a Source and pretends that it has data only for the listed time ranges.
 type partialSource struct {
 	Source
-	known []TimeRange
+	known []timetext.TimeRange
 }
 
 func (s partialSource) Read(ctx context.Context, q *Query) (*Result, error) {
@@ -122,7 +123,7 @@ func TestPeriodNamesAndChartSteps(t *testing.T) {
 	} {
 		p, err := ParsePeriod(c.from, c.to, time.Date(2027, 1, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 		require.NoError(t, err)
-		require.Equal(t, c.words, p.displayName())
+		require.Equal(t, c.words, rangeName(p.TimeRange))
 		require.Equal(t, c.course, Options{Period: p, By: []string{"bot"}}.Charted().ChartStep, c.words)
 		r, err := Make(t.Context(), fixedSource{}, Options{Period: p}.Charted())
 		require.NoError(t, err)

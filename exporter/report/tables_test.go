@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // parsePeriod returns a period in UTC that is parsed on 1 December 2026.
@@ -154,7 +155,7 @@ func TestReleasesOfThePeriodAreListedOnce(t *testing.T) {
 
 func TestPrometheusAndEventsGiveSameTables(t *testing.T) {
 	o := Options{Period: parsePeriod(t, "2026-03-23", "2026-03-24")}
-	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []TimeRange{parsePeriod(t, "2026-03-20", "2026-03-25").TimeRange}}
+	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{parsePeriod(t, "2026-03-20", "2026-03-25").TimeRange}}
 	want := makeCharted(t, recordingSource{simulated(6, 5, nil), server}, o)
 	have := makeCharted(t, &Prometheus{server, fakeWriter("single"), fakeWriter("merged")}, o)
 	require.Equal(t, fmt.Sprint(want.Tables), fmt.Sprint(have.Tables))

@@ -8,6 +8,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // userCounter counts the unique users of time spans from visits; see [session.Visit].
@@ -23,7 +24,7 @@ type userCounter struct {
 
 // userSpan is a span that starts at midnight.
 type userSpan struct {
-	TimeRange
+	timetext.TimeRange
 	first, last session.Date
 	end         int64   // if the span ends within a day, the visits that were recorded after this time do not count
 	users       []int64 // by index into userCounter.groups
@@ -35,7 +36,7 @@ func newUserCounter() *userCounter {
 	}
 }
 
-func spanKey(s TimeRange) [2]int64 { return [2]int64{boundaryAt(s.From), boundaryAt(s.To)} }
+func spanKey(s timetext.TimeRange) [2]int64 { return [2]int64{boundaryAt(s.From), boundaryAt(s.To)} }
 
 // addSpans adds the spans of q whose users can be counted. The steps of an hourly chart cannot.
 func (c *userCounter) addSpans(q *Query) {
@@ -56,7 +57,7 @@ func (c *userCounter) addSpans(q *Query) {
 }
 
 // dropSpans removes the spans for which drop returns true. It must be called before add.
-func (c *userCounter) dropSpans(drop func(TimeRange) bool) {
+func (c *userCounter) dropSpans(drop func(timetext.TimeRange) bool) {
 	for key, s := range c.spans {
 		if drop(s.TimeRange) {
 			delete(c.spans, key)

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"math"
 	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // weeklyTraffic holds the messages of a period by weekday (Monday first) and hour. Its methods return averages, because totals
@@ -37,10 +39,10 @@ func (r *Report) weeklyTraffic() *weeklyTraffic {
 }
 
 // spansWithData returns the parts of the period that have data, in the period's time zone. Some may be empty.
-func (r *Report) spansWithData() (list []TimeRange) {
-	period := r.Period.since(epoch)
+func (r *Report) spansWithData() (list []timetext.TimeRange) {
+	period := r.Period.Since(epoch)
 	if r.result.Coverage == nil {
-		return []TimeRange{period}
+		return []timetext.TimeRange{period}
 	}
 	for i, covered := range r.result.Coverage {
 		// Messages count in the hour of their own time, which can precede the time at which they were stored.
@@ -50,7 +52,7 @@ func (r *Report) spansWithData() (list []TimeRange) {
 		if r.result.file != nil { // A file ends with an event, which may be the only one in its hour.
 			covered.To = covered.To.Add(time.Nanosecond)
 		}
-		span := period.since(covered.From)
+		span := period.Since(covered.From)
 		if covered.To.Before(span.To) {
 			span.To = covered.To
 		}
@@ -60,7 +62,7 @@ func (r *Report) spansWithData() (list []TimeRange) {
 }
 
 // addOccurrences counts the hours of a span. When daylight saving time starts or ends, an hour is skipped or occurs twice.
-func (w *weeklyTraffic) addOccurrences(span TimeRange) {
+func (w *weeklyTraffic) addOccurrences(span timetext.TimeRange) {
 	for _, part := range (Period{TimeRange: span}).Split(hour) {
 		day := (int(part.From.Weekday()) + 6) % 7
 		w.occurrences[day][part.From.Hour()] += part.To.Sub(part.From).Hours()

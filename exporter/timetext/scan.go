@@ -2,6 +2,8 @@
 //
 // Unlike time.Parse, it needs no layout. It also does not guess: if a date such as 03/04/2026 can be read in more than one order,
 // the caller chooses the order. The common forms are read without allocating.
+//
+// TimeRange is the interval that a date, or a pair of times, stands for.
 package timetext
 
 import (

@@ -17,8 +17,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // inputFlags select the historical events to read and the settings to count them with.
@@ -53,7 +53,7 @@ type eventInput struct {
 	// streamOptions limit the read of the stream. If their Progress is nil, the progress is shown on standard error.
 	streamOptions count.StreamOptions
 	// ranges, if set, restrict the next read of the stream; see count.StreamOptions.Ranges. A file is always read whole.
-	ranges      []report.TimeRange
+	ranges      []timetext.TimeRange
 	largeStream stream.Extent // the whole stream, if ranges is set
 	budget      uint64        // size of the largest stream that the why and verdict commands read whole
 
@@ -122,10 +122,10 @@ func allRejected(set *collectors.Set) bool {
 // storedRange returns the time range of the events that the collector set has counted. It uses the
 // times at which the first and the last event were stored in the stream. If only parts of the
 // stream were read, it returns the range of the whole stream.
-func (p *eventInput) storedRange(set *collectors.Set, zone *time.Location) (span report.TimeRange) {
+func (p *eventInput) storedRange(set *collectors.Set, zone *time.Location) (span timetext.TimeRange) {
 	for _, f := range set.Families() {
 		if f.Def() == collectors.Events {
-			span = report.TimeRange{From: time.Unix(0, f.Start(0)).In(zone), To: time.Unix(0, cmp.Or(p.fileEnd, set.Clock())).In(zone)}
+			span = timetext.TimeRange{From: time.Unix(0, f.Start(0)).In(zone), To: time.Unix(0, cmp.Or(p.fileEnd, set.Clock())).In(zone)}
 		}
 	}
 	if n := len(p.ranges); n > 0 && p.file == nil {

@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // ReplayCommand registers the replay command, which prints the metrics for a file of events.
@@ -97,7 +98,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 // periodFilter applies only the messages within a time range, whose zero times mean no limit.
 type periodFilter struct {
 	set  *collectors.Set
-	span report.TimeRange
+	span timetext.TimeRange
 }
 
 func (f periodFilter) Apply(stored int64, e *event.Event, reject *event.Reject) collectors.Disposition {

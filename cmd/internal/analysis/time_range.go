@@ -6,21 +6,22 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // toHelp is the part of the help for --to that all commands share.
 const toHelp = "The formats are the same as for --from. A day or a month is included as a whole."
 
 // SelectedTimeRange returns the time range that --from and --to select. A flag that is not set yields a zero time.
-func SelectedTimeRange(flags *cli.AnalysisFlags, zone *time.Location) (report.TimeRange, error) {
+func SelectedTimeRange(flags *cli.AnalysisFlags, zone *time.Location) (timetext.TimeRange, error) {
 	return parseTimeRange(flags.From, "to", flags.To, zone)
 }
 
 // parseTimeRange parses the flag values for the start and the end of a time range. The start flag
 // is --from. The end flag differs between commands, so endFlag gives its name for error messages.
 // An empty value yields a zero time.
-func parseTimeRange(from, endFlag, to string, zone *time.Location) (report.TimeRange, error) {
-	var first, last report.TimeRange
+func parseTimeRange(from, endFlag, to string, zone *time.Location) (timetext.TimeRange, error) {
+	var first, last timetext.TimeRange
 	var err error
 	if from != "" {
 		if first, err = report.ParseSpan(from, zone); err != nil {
@@ -35,5 +36,5 @@ func parseTimeRange(from, endFlag, to string, zone *time.Location) (report.TimeR
 			return last, fmt.Errorf("--%s=%s must not be before --from=%s", endFlag, to, from)
 		}
 	}
-	return report.TimeRange{From: first.From, To: last.To}, nil // The range includes the whole last day or month.
+	return timetext.TimeRange{From: first.From, To: last.To}, nil // The range includes the whole last day or month.
 }

@@ -11,8 +11,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 const (
@@ -63,12 +63,12 @@ func (p *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (foun
 	if found = !since.IsZero(); !found || since.After(end) { // There is nothing to judge, but the result must say why.
 		since = end
 	}
-	needed := []report.TimeRange{{From: since.Add(-verdictHistory), To: end}}
+	needed := []timetext.TimeRange{{From: since.Add(-verdictHistory), To: end}}
 	if o.new == "" {
 		// The stream may grow before it is read, which can change the days to compare with.
 		zone := p.cfg.KPIs.Session.Location
-		span := report.TimeRange{From: since.In(zone), To: end.In(zone)}
-		grown := report.TimeRange{From: span.From, To: span.To.Add(verdict.QuietTime)}
+		span := timetext.TimeRange{From: since.In(zone), To: end.In(zone)}
+		grown := timetext.TimeRange{From: span.From, To: span.To.Add(verdict.QuietTime)}
 		for _, days := range append(lookback.BaselineDays(span), lookback.BaselineDays(grown)...) {
 			needed = append(needed, lookback.DaysEarlier(span, days))
 		}
@@ -84,7 +84,7 @@ func (p *eventInput) findRelease(ctx context.Context, source stream.Seeker, o ve
 	if o.new != "" {
 		quiet = verdictHistory
 	}
-	scan := func(ctx context.Context, r report.TimeRange) (found time.Time, err error) {
+	scan := func(ctx context.Context, r timetext.TimeRange) (found time.Time, err error) {
 		set := collectors.New(p.cfg.KPIs)
 		set.FactsOnly()
 		set.OnFact(func(f *session.Fact) {
@@ -102,8 +102,8 @@ func (p *eventInput) findRelease(ctx context.Context, source stream.Seeker, o ve
 				}
 			}
 		})
-		_, err = count.Stream(ctx, p.cfg, set, source, p.log.Logger, count.StreamOptions{Ranges: []report.TimeRange{r}})
+		_, err = count.Stream(ctx, p.cfg, set, source, p.log.Logger, count.StreamOptions{Ranges: []timetext.TimeRange{r}})
 		return found, err
 	}
-	return lookback.Search(ctx, report.TimeRange{From: p.largeStream.From, To: end}, quiet, scan)
+	return lookback.Search(ctx, timetext.TimeRange{From: p.largeStream.From, To: end}, quiet, scan)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // If --bot, --channel and --segment select less than rareShare of the budget, the why command reads again, with
@@ -22,7 +22,7 @@ const rareShare, enoughShare = 0.01, 0.04
 
 // whyScope selects the events that the why command analyzes.
 type whyScope struct {
-	span                  report.TimeRange // either end may be zero
+	span                  timetext.TimeRange // either end may be zero
 	bot, channel, segment string
 	maxEvents             uint64 // 0 chooses the budget automatically
 }
@@ -109,11 +109,11 @@ func (c *coverage) writeText(w io.Writer, since time.Time) error {
 	return err
 }
 
-func (c *coverage) describe(r report.TimeRange) string {
+func (c *coverage) describe(r timetext.TimeRange) string {
 	if r.To.IsZero() {
 		return "from " + r.From.In(c.zone).Format("2006-01-02 15:04") + " to the last event"
 	}
-	return report.TimeRange{From: r.From.In(c.zone), To: r.To.In(c.zone)}.String()
+	return timetext.TimeRange{From: r.From.In(c.zone), To: r.To.In(c.zone)}.String()
 }
 
 type periodJSON struct {

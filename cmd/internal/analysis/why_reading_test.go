@@ -10,8 +10,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Chats at the edges of the periods must be judged as if the whole stream had been read.
@@ -20,12 +20,12 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 	const budget = 8000
 	for name, c := range map[string]struct {
 		question string
-		span     report.TimeRange
+		span     timetext.TimeRange
 		flags    []string
 	}{
 		"chats":          {question: "BotChatsAbandoned"},
-		"replies":        {question: "Fallback rate", span: report.TimeRange{From: simulatedEnd.Add(-30 * time.Hour)}},
-		"earlier end":    {question: "Containment rate", span: report.TimeRange{To: simulatedEnd.Add(-20 * time.Hour)}},
+		"replies":        {question: "Fallback rate", span: timetext.TimeRange{From: simulatedEnd.Add(-30 * time.Hour)}},
+		"earlier end":    {question: "Containment rate", span: timetext.TimeRange{To: simulatedEnd.Add(-20 * time.Hour)}},
 		"subject filter": {question: "BotChatsAbandoned", flags: []string{"--nats.subjects=bot.events.shop.>"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -7,12 +7,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // SuggestWhy returns the builder of the why commands on a report's page. The shell-quoted flags select the input and its settings.
 // There is no command for a KPI that why rejects, or for a bot or channel whose name is not safe to paste.
 func SuggestWhy(flags []string) report.WhyCommand {
-	return func(kpi string, of report.Pair, span report.TimeRange) string {
+	return func(kpi string, of report.Pair, span timetext.TimeRange) string {
 		if _, err := why.Lookup(kpi); err != nil {
 			return ""
 		}

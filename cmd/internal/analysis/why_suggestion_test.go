@@ -7,11 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 func TestReportSuggestsOnlyWhyCommandsThatWork(t *testing.T) {
 	from := time.Date(2026, 3, 9, 0, 0, 0, 0, time.FixedZone("CET", 3600))
-	day := report.TimeRange{From: from, To: from.AddDate(0, 0, 1)}
+	day := timetext.TimeRange{From: from, To: from.AddDate(0, 0, 1)}
 	const rest = " --from=2026-03-08T23:00:00Z --to=2026-03-09T23:00:00Z --nats.stream=S"
 	for name, c := range map[string]struct{ kpi, bot, channel, want string }{
 		"plain names":          {"CSAT score", "shop", "", "bot-exporter why 'CSAT score' --bot=shop" + rest},

@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
@@ -33,7 +34,7 @@ func (h *historyReports) onlyForStoredEvents(why report.WhyCommand) report.WhyCo
 	const timeout, maxAge = 2 * time.Second, time.Minute
 	var extent stream.Extent
 	var checked time.Time
-	return func(kpi string, of report.Pair, span report.TimeRange) string {
+	return func(kpi string, of report.Pair, span timetext.TimeRange) string {
 		if time.Since(checked) > maxAge {
 			ctx, cancel := context.WithTimeout(context.Background(), timeout)
 			defer cancel()

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 func TestReplayForAReportIsLimited(t *testing.T) {
@@ -84,8 +85,8 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 		_, err = js.UpdateStream(&info.Config)
 		require.NoError(t, err)
 		h := historyReports{stream: &streamReader{engine, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, 0}}
-		why := h.onlyForStoredEvents(func(string, report.Pair, report.TimeRange) string { return "why" })
-		require.Empty(t, why("", report.Pair{}, report.TimeRange{From: time.Now().Add(-time.Hour)}))
-		require.Equal(t, "why", why("", report.Pair{}, report.TimeRange{From: time.Now()}))
+		why := h.onlyForStoredEvents(func(string, report.Pair, timetext.TimeRange) string { return "why" })
+		require.Empty(t, why("", report.Pair{}, timetext.TimeRange{From: time.Now().Add(-time.Hour)}))
+		require.Equal(t, "why", why("", report.Pair{}, timetext.TimeRange{From: time.Now()}))
 	})
 }

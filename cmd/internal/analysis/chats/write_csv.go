@@ -8,13 +8,13 @@ import (
 
 	"golang.org/x/text/encoding/unicode"
 
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // Table selects the rows and the format of the exported table.
 type Table struct {
-	Span report.TimeRange // only chats that started within this range are written
-	Zone *time.Location   // time zone of the start times
+	Span timetext.TimeRange // only chats that started within this range are written
+	Zone *time.Location     // time zone of the start times
 	// Excel selects tab-separated UTF-16 instead of RFC 4180 CSV in UTF-8. Excel reads that format the
 	// same way everywhere, whereas its CSV delimiter and decimal separator depend on the reader's locale.
 	Excel bool

@@ -14,9 +14,9 @@ import (
 	"golang.org/x/tools/txtar"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // The golden file covers two exports of one bot's chats: all channels as CSV, and half an hour on
@@ -29,10 +29,10 @@ func TestTablesMatchGoldenFile(t *testing.T) {
 	for name, c := range map[string]struct {
 		channel string
 		excel   bool
-		in      report.TimeRange
+		in      timetext.TimeRange
 	}{
 		"a bot":   {},
-		"a while": {"web", true, report.TimeRange{From: scenario.Start.Add(8*time.Hour + 10*time.Minute), To: scenario.Start.Add(8*time.Hour + 40*time.Minute)}},
+		"a while": {"web", true, timetext.TimeRange{From: scenario.Start.Add(8*time.Hour + 10*time.Minute), To: scenario.Start.Add(8*time.Hour + 40*time.Minute)}},
 	} {
 		rows, set := NewRows(collectors.Defaults())
 		rows.Bot, rows.Channel = "shop", c.channel

@@ -10,8 +10,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // maxAttempts is how many times in a row reading may fail without progress before Stream gives up.
@@ -33,7 +33,7 @@ type StreamOptions struct {
 	// ascending order. A zero To is the end of the stream. The source must be a stream.Seeker, and
 	// Until and MaxMessages must not be set. Chats that cross the edge of a range are incomplete, so
 	// the caller must read a margin around the periods that it analyzes.
-	Ranges []report.TimeRange
+	Ranges []timetext.TimeRange
 }
 
 // StreamResult describes the stream that Stream has read.

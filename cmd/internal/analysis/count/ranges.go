@@ -6,13 +6,13 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // segment is a part of the stream to read: the messages with sequence numbers in (after, last].
 type segment struct {
-	report.TimeRange
+	timetext.TimeRange
 	after, last uint64
 }
 

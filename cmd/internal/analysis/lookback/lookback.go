@@ -6,18 +6,18 @@ import (
 	"slices"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 const day = 24 * time.Hour
 
 // DaysEarlier returns the same hours as r on an earlier day. The hours follow the clock of r's time zone, even across a change to
 // or from daylight saving time.
-func DaysEarlier(r report.TimeRange, days int) report.TimeRange {
+func DaysEarlier(r timetext.TimeRange, days int) timetext.TimeRange {
 	if days == 0 {
 		return r
 	}
-	same := report.TimeRange{From: r.From.AddDate(0, 0, -days), To: r.To.AddDate(0, 0, -days)}
+	same := timetext.TimeRange{From: r.From.AddDate(0, 0, -days), To: r.To.AddDate(0, 0, -days)}
 	if same.To.Before(same.From) { // the clock was set back during r
 		same.To = same.From.Add(r.Length())
 	}
@@ -26,7 +26,7 @@ func DaysEarlier(r report.TimeRange, days int) report.TimeRange {
 
 // BaselineDays returns how many days the periods of a baseline lie before the given period, in ascending order. The periods do
 // not overlap.
-func BaselineDays(span report.TimeRange) []int {
+func BaselineDays(span timetext.TimeRange) []int {
 	const maxPeriods, maxLookback = 14, 28
 	step := max(1, int(span.Length()/day))
 	for !DaysEarlier(span, step).To.Before(span.From) {
@@ -41,8 +41,8 @@ func BaselineDays(span report.TimeRange) []int {
 
 // Merge returns ranges that cover the same times as the given ranges, in ascending order and without
 // overlaps. It drops empty ranges.
-func Merge(ranges []report.TimeRange) (merged []report.TimeRange) {
-	for _, r := range slices.SortedFunc(slices.Values(ranges), func(a, b report.TimeRange) int { return a.From.Compare(b.From) }) {
+func Merge(ranges []timetext.TimeRange) (merged []timetext.TimeRange) {
+	for _, r := range slices.SortedFunc(slices.Values(ranges), func(a, b timetext.TimeRange) int { return a.From.Compare(b.From) }) {
 		switch n := len(merged); {
 		case !r.To.After(r.From):
 		case n > 0 && !r.From.After(merged[n-1].To):
@@ -57,9 +57,9 @@ func Merge(ranges []report.TimeRange) (merged []report.TimeRange) {
 // Pad extends each range by a lead-in and a tail, and merges the results. If the last range reaches
 // end, which is the time of the stream's last message, its To becomes zero, so that the messages
 // that arrive in the meantime are read too.
-func Pad(ranges []report.TimeRange, leadIn, tail time.Duration, end time.Time) (padded []report.TimeRange) {
+func Pad(ranges []timetext.TimeRange, leadIn, tail time.Duration, end time.Time) (padded []timetext.TimeRange) {
 	for _, r := range ranges {
-		padded = append(padded, report.TimeRange{From: earlier(r.From, end).Add(-leadIn), To: earlier(r.To, end).Add(tail)})
+		padded = append(padded, timetext.TimeRange{From: earlier(r.From, end).Add(-leadIn), To: earlier(r.To, end).Add(tail)})
 	}
 	if padded = Merge(padded); len(padded) > 0 && !padded[len(padded)-1].To.Before(end) {
 		padded[len(padded)-1].To = time.Time{}
@@ -71,8 +71,8 @@ func Pad(ranges []report.TimeRange, leadIn, tail time.Duration, end time.Time) (
 // step, it calls scan, which returns the time of a match in the given range, or the zero time.
 // Search returns the last match, once it has scanned the duration quiet before that match or has
 // reached within.From. It returns the zero time if there is no match.
-func Search(ctx context.Context, within report.TimeRange, quiet time.Duration,
-	scan func(context.Context, report.TimeRange) (time.Time, error)) (found time.Time, err error) {
+func Search(ctx context.Context, within timetext.TimeRange, quiet time.Duration,
+	scan func(context.Context, timetext.TimeRange) (time.Time, error)) (found time.Time, err error) {
 	for to, step := within.To, time.Hour; to.After(within.From); step *= 2 {
 		from := to.Add(-step)
 		if !found.IsZero() {
@@ -81,7 +81,7 @@ func Search(ctx context.Context, within report.TimeRange, quiet time.Duration,
 			}
 			from = earlier(from, to.Add(-time.Hour))
 		}
-		match, err := scan(ctx, report.TimeRange{From: from, To: to})
+		match, err := scan(ctx, timetext.TimeRange{From: from, To: to})
 		if err != nil {
 			return time.Time{}, err
 		}

@@ -8,8 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 var end = time.Date(2026, 3, 13, 15, 0, 0, 0, time.UTC)
@@ -44,7 +44,7 @@ func (m traffic) choose(t *testing.T, r Request) Sample {
 }
 
 func contains(s Sample, t time.Time) bool {
-	return slices.ContainsFunc(s.Periods, func(r report.TimeRange) bool { return !t.Before(r.From) && (r.To.IsZero() || !t.After(r.To)) })
+	return slices.ContainsFunc(s.Periods, func(r timetext.TimeRange) bool { return !t.Before(r.From) && (r.To.IsZero() || !t.After(r.To)) })
 }
 
 func even(int) uint64 { return 1000 }
@@ -104,7 +104,7 @@ func TestSearchStopsOnceItHasFoundEnough(t *testing.T) {
 		"no match":       {scansAgo: 255},
 	} {
 		scanned := end
-		scan := func(_ context.Context, r report.TimeRange) (time.Time, error) {
+		scan := func(_ context.Context, r timetext.TimeRange) (time.Time, error) {
 			require.Equal(t, scanned, r.To, "each time must be scanned once")
 			scanned = r.From
 			if i := slices.IndexFunc(c.matches, func(h int) bool { return !ago(h).Before(r.From) && ago(h).Before(r.To) }); i >= 0 {
@@ -112,7 +112,7 @@ func TestSearchStopsOnceItHasFoundEnough(t *testing.T) {
 			}
 			return time.Time{}, nil
 		}
-		found, err := Search(t.Context(), report.TimeRange{From: ago(240), To: end}, c.quiet, scan)
+		found, err := Search(t.Context(), timetext.TimeRange{From: ago(240), To: end}, c.quiet, scan)
 		require.NoError(t, err)
 		require.Equal(t, ago(c.scansAgo), scanned, name)
 		if require.Equal(t, c.matches == nil, found.IsZero(), name); c.matches != nil {
@@ -125,9 +125,9 @@ func TestEarlierDaysHaveTheSameHoursAcrossADaylightSavingChange(t *testing.T) {
 	berlin, err := time.LoadLocation("Europe/Berlin")
 	require.NoError(t, err)
 	at := func(day, hour int) time.Time { return time.Date(2026, 3, day, hour, 0, 0, 0, berlin) }
-	monday := report.TimeRange{From: at(30, 8), To: at(30, 10)}
-	require.Equal(t, report.TimeRange{From: at(27, 8), To: at(27, 10)}, DaysEarlier(monday, 3))
+	monday := timetext.TimeRange{From: at(30, 8), To: at(30, 10)}
+	require.Equal(t, timetext.TimeRange{From: at(27, 8), To: at(27, 10)}, DaysEarlier(monday, 3))
 	require.Equal(t, 1, BaselineDays(monday)[0])
-	shortDay := report.TimeRange{From: at(28, 12), To: at(29, 12).Add(30 * time.Minute)} // 23.5 hours
+	shortDay := timetext.TimeRange{From: at(28, 12), To: at(29, 12).Add(30 * time.Minute)} // 23.5 hours
 	require.Equal(t, 2, BaselineDays(shortDay)[0], "the periods must not overlap")
 }

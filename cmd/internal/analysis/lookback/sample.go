@@ -5,8 +5,8 @@ import (
 	"slices"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 const (
@@ -38,10 +38,10 @@ type Request struct {
 // Sample is the part of a stream that an investigation uses.
 type Sample struct {
 	// Periods are the times to analyze, in ascending order. A zero To is the end of the stream.
-	Periods []report.TimeRange
+	Periods []timetext.TimeRange
 	// Ranges are the times to read. They add a lead-in and a tail to the Periods, because a chat that
 	// is cut off would look as if it had been abandoned.
-	Ranges   []report.TimeRange
+	Ranges   []timetext.TimeRange
 	Messages uint64 // estimated number of messages in the Ranges
 }
 
@@ -59,12 +59,12 @@ func Choose(ctx context.Context, index Index, extent stream.Extent, r Request) (
 		c.To = extent.To
 	}
 	c.From, c.To = earlier(c.From, c.To).In(r.Zone), c.To.In(r.Zone)
-	all, err := c.sampleOf(ctx, report.TimeRange{From: extent.From, To: c.To})
+	all, err := c.sampleOf(ctx, timetext.TimeRange{From: extent.From, To: c.To})
 	if err != nil || all.Messages <= r.Budget {
 		return all, err
 	}
 	if !c.From.IsZero() {
-		asked, err := c.sampleOf(ctx, report.TimeRange{From: c.From, To: c.To})
+		asked, err := c.sampleOf(ctx, timetext.TimeRange{From: c.From, To: c.To})
 		if err != nil {
 			return Sample{}, err
 		}
@@ -111,18 +111,18 @@ func (c *chooser) widest(ctx context.Context, width time.Duration) (best Sample,
 }
 
 // periods returns the times to analyze if the basic period has the given length.
-func (c *chooser) periods(width time.Duration) []report.TimeRange {
-	latest := report.TimeRange{From: c.To.Add(-width), To: c.To}
+func (c *chooser) periods(width time.Duration) []timetext.TimeRange {
+	latest := timetext.TimeRange{From: c.To.Add(-width), To: c.To}
 	if c.From.IsZero() {
 		return c.withEarlierDays(latest, 0)
 	}
-	onset := report.TimeRange{From: c.From, To: earlier(c.From.Add(width), c.To)}
-	periods := append(c.withEarlierDays(onset, 0), report.TimeRange{From: c.From.Add(-width), To: c.From})
+	onset := timetext.TimeRange{From: c.From, To: earlier(c.From.Add(width), c.To)}
+	periods := append(c.withEarlierDays(onset, 0), timetext.TimeRange{From: c.From.Add(-width), To: c.From})
 	if latest.From = later(latest.From, c.From); latest.From.After(onset.From) {
 		periods = append(periods, c.withEarlierDays(latest, int(c.To.Sub(c.From)/day))...)
 	}
 	if c.whole {
-		periods = append(periods, report.TimeRange{From: c.From, To: c.To})
+		periods = append(periods, timetext.TimeRange{From: c.From, To: c.To})
 	}
 	return periods
 }
@@ -130,9 +130,9 @@ func (c *chooser) periods(width time.Duration) []report.TimeRange {
 // withEarlierDays returns a period and the same hours on three earlier days, after skipping some
 // days. The third day is a week earlier, or as early as the stream allows, so that a problem that
 // has lasted for days still has a healthy baseline.
-func (c *chooser) withEarlierDays(r report.TimeRange, skip int) []report.TimeRange {
+func (c *chooser) withEarlierDays(r timetext.TimeRange, skip int) []timetext.TimeRange {
 	oldest := min(max(int(r.From.Sub(c.extent.From)/day), skip+3), (skip/7+1)*7)
-	periods := []report.TimeRange{r}
+	periods := []timetext.TimeRange{r}
 	for _, days := range []int{skip + 1, skip + 2, oldest} {
 		periods = append(periods, DaysEarlier(r, days))
 	}
@@ -140,13 +140,13 @@ func (c *chooser) withEarlierDays(r report.TimeRange, skip int) []report.TimeRan
 }
 
 // sampleOf returns the sample that has the given periods, as far as the stream covers them.
-func (c *chooser) sampleOf(ctx context.Context, periods ...report.TimeRange) (Sample, error) {
+func (c *chooser) sampleOf(ctx context.Context, periods ...timetext.TimeRange) (Sample, error) {
 	periods = slices.Clone(periods)
 	for i := range periods {
 		periods[i].From = later(periods[i].From, c.extent.From)
 	}
 	if periods = Merge(periods); len(periods) == 0 { // The request is outside the stream, or has no length.
-		periods = []report.TimeRange{{From: c.To, To: c.To}}
+		periods = []timetext.TimeRange{{From: c.To, To: c.To}}
 	}
 	s := Sample{Periods: periods}
 	s.Ranges = Pad(periods, max(minLeadIn, c.IdleTimeout), max(minTail, c.IdleTimeout+time.Minute), c.extent.To)
@@ -183,9 +183,9 @@ func (c *chooser) seqBefore(ctx context.Context, t time.Time) (seq uint64, err e
 }
 
 // Gaps returns the times between the Periods.
-func (s Sample) Gaps() (gaps []report.TimeRange) {
+func (s Sample) Gaps() (gaps []timetext.TimeRange) {
 	for i := 1; i < len(s.Periods); i++ {
-		gaps = append(gaps, report.TimeRange{From: s.Periods[i-1].To, To: s.Periods[i].From})
+		gaps = append(gaps, timetext.TimeRange{From: s.Periods[i-1].To, To: s.Periods[i].From})
 	}
 	return gaps
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // maxUserChats is the number of chats that a user with more chats, such as an automated client, counts as.
@@ -67,7 +67,7 @@ func (c *Collector) attributesOf(record *chats.Record) (a attributes) {
 
 // period holds the chats of one release during one span of time.
 type period struct {
-	report.TimeRange
+	timetext.TimeRange
 	days     int     // how many days before the new period it lies
 	weekend  float64 // share of the period that falls on a weekend
 	blank    bool    // no bot had any chats
@@ -110,7 +110,7 @@ func (c *Collector) selectPeriods(since, end time.Time) (*periods, error) {
 	} else if since.IsZero() && n > 0 {
 		since = c.Releases[n-1].At
 	}
-	span := report.TimeRange{From: since.In(c.location), To: end.In(c.location)}
+	span := timetext.TimeRange{From: since.In(c.location), To: end.In(c.location)}
 	switch {
 	case first[chats.NoSide].IsZero():
 		return nil, noChatsError{errors.New("there are no chats to compare")}
@@ -144,7 +144,7 @@ func (c *Collector) unknownRelease() error {
 
 // period returns the chats of one side that started and became quiet within the same hours as span, the given number of days
 // earlier. All periods therefore judge and omit unfinished chats in the same way, and have had the same time to get late ratings.
-func (c *Collector) period(side chats.Side, span report.TimeRange, days int) *period {
+func (c *Collector) period(side chats.Side, span timetext.TimeRange, days int) *period {
 	p := &period{TimeRange: lookback.DaysEarlier(span, days), days: days}
 	p.weekend = weekendShare(p.From, p.To)
 	shared := map[attributes]*attributes{}

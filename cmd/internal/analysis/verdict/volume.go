@@ -6,7 +6,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 const (
@@ -20,7 +20,7 @@ const (
 // stopped doing so.
 func (c *comparer) compareVolume(alpha float64) {
 	count := func(p *period, since time.Time) measurement {
-		from := lookback.DaysEarlier(report.TimeRange{From: since, To: since}, p.days).From.UnixNano()
+		from := lookback.DaysEarlier(timetext.TimeRange{From: since, To: since}, p.days).From.UnixNano()
 		m := measurement{period: p, n: 1}
 		for i := range p.samples {
 			s := &p.samples[i]

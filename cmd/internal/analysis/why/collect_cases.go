@@ -10,7 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // lateEventWait is how long a chat is kept after it has ended, because spans and parts of messages can arrive late.
@@ -52,7 +52,7 @@ type Cases struct {
 	Until time.Time
 	// Periods limits the analysis to the cases in these periods, which are in ascending order. A zero To means no end. The caller must
 	// also apply the events shortly before and after each period, so that its chats are complete. If Periods is nil, all cases count.
-	Periods []report.TimeRange
+	Periods []timetext.TimeRange
 
 	question   *Question
 	set        *collectors.Set
@@ -163,7 +163,7 @@ func (c *Cases) internFactors(ids []uint32) *factorSet {
 
 func (c *Cases) isOutsidePeriods(in judgedCase) bool {
 	at := time.Unix(0, in.at)
-	contains := func(p report.TimeRange) bool { return !at.Before(p.From) && (p.To.IsZero() || !at.After(p.To)) }
+	contains := func(p timetext.TimeRange) bool { return !at.Before(p.From) && (p.To.IsZero() || !at.After(p.To)) }
 	return c.Periods != nil && !slices.ContainsFunc(c.Periods, contains)
 }
 

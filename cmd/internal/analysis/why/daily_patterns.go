@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // The cycles with which a pattern can recur, in days.
@@ -44,7 +44,7 @@ type pattern struct {
 
 // hourComparison compares the failures of a candidate in one period with its failures in the same hours of other days or weeks.
 type hourComparison struct {
-	period     report.TimeRange // from the first case to the last case
+	period     timetext.TimeRange // from the first case to the last case
 	cycle      int
 	now, usual Share
 	excess     float64 // evidence that the period is worse than the same hours
@@ -58,7 +58,7 @@ func (h hourComparison) isUsual() bool {
 func (s *sample) timeOf(i int) time.Time { return time.Unix(0, s.cases[i].at).In(s.zone) }
 
 // occurrences returns, for each case, how often the period contains the same time of the day or the week.
-func (s *sample) occurrences(period report.TimeRange, cycle int) []int16 {
+func (s *sample) occurrences(period timetext.TimeRange, cycle int) []int16 {
 	// The repetitions of a long period overlap, so mark only where each starts and ends, and then take the running sum.
 	counts := make([]int16, len(s.cases)+1)
 	laterDays := int(s.timeOf(len(s.cases)-1).Sub(period.From).Hours()/24) + 1
@@ -81,7 +81,7 @@ func (s *sample) compareHours(c candidate, from, to, history, cycle int, keep fu
 	if from >= to {
 		return h
 	}
-	h.period = report.TimeRange{From: s.timeOf(from), To: s.timeOf(to - 1)}
+	h.period = timetext.TimeRange{From: s.timeOf(from), To: s.timeOf(to - 1)}
 	h.cycle = cycle
 	occurrences := s.occurrences(h.period, cycle)
 	type counts struct{ matching, all tally }

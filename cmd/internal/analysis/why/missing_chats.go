@@ -6,7 +6,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 const (
@@ -49,7 +49,7 @@ func isMissing(s Share) bool {
 func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	s := newSample(c.judgedCases(until.UnixNano()), c.Values)
 	// count returns the number of chats with each attribute. The element for the ID 0 counts all chats.
-	count := func(span report.TimeRange) []float64 {
+	count := func(span timetext.TimeRange) []float64 {
 		counts := make([]float64, len(c.Values))
 		for _, in := range s.cases[s.index(span.From.UnixNano()):s.index(span.To.UnixNano())] {
 			counts[0]++
@@ -59,7 +59,7 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 		}
 		return counts
 	}
-	span := report.TimeRange{From: from.In(c.zone), To: until.In(c.zone)}
+	span := timetext.TimeRange{From: from.In(c.zone), To: until.In(c.zone)}
 	var days [][]float64
 	for _, n := range lookback.BaselineDays(span) {
 		same := lookback.DaysEarlier(span, n)
@@ -92,11 +92,11 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 
 // covers reports whether the events of a span have been read. The span may start an hour before the first chat, because a
 // quiet night may have no chats.
-func (c *Cases) covers(span report.TimeRange) bool {
+func (c *Cases) covers(span timetext.TimeRange) bool {
 	if len(c.judged) == 0 || span.From.Add(time.Hour).UnixNano() < c.judged[0].at {
 		return false
 	}
-	return c.Periods == nil || slices.ContainsFunc(c.Periods, func(p report.TimeRange) bool {
+	return c.Periods == nil || slices.ContainsFunc(c.Periods, func(p timetext.TimeRange) bool {
 		return !span.From.Before(p.From) && (p.To.IsZero() || !span.To.After(p.To))
 	})
 }
