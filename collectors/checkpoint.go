@@ -75,7 +75,8 @@ func (s *Set) smallSections() []codec.Section {
 
 // sectionOfParts returns a section that holds several states, each under its own name.
 func sectionOfParts(section string, states map[string]metric.Saver) codec.Section {
-	w, part := codec.NewWriter(nil), codec.NewWriter(nil)
+	w := codec.NewWriter(nil)
+	part := codec.NewWriter(nil)
 	w.Uint(uint64(len(states)))
 	for _, name := range slices.Sorted(maps.Keys(states)) {
 		part.Reset()
@@ -139,7 +140,9 @@ type RawSection struct {
 // apply from the next message on, and existing counts are kept. s must not be used afterwards.
 func (s *Set) Reconfigure(cfg Config) *Set {
 	next := New(cfg)
-	next.onClock, next.onFact, next.onReject = s.onClock, s.onFact, s.onReject
+	next.onClock = s.onClock
+	next.onFact = s.onFact
+	next.onReject = s.onReject
 	var saved []RawSection
 	for _, v := range s.smallSections() {
 		w := codec.NewWriter(nil)

@@ -212,7 +212,8 @@ func (c Count) match(label string, not bool, values []any) Count {
 		for _, v := range values {
 			m.Values = append(m.Values, fmt.Sprint(v))
 		}
-		s.Where, s.Legacy = append(slices.Clone(s.Where), m), nil
+		s.Where = append(slices.Clone(s.Where), m)
+		s.Legacy = nil
 	}
 	return c
 }
@@ -293,8 +294,11 @@ func (k KPI) bounded(least, greatest float64) KPI {
 
 // groupBy returns a copy of k that has the given name and is split by the given labels.
 func (k KPI) groupBy(name string, l ...metric.Label) KPI {
-	k.Name, k.GroupBy = name, l
-	k.FormerName, k.Remark, k.Primary = "", "", false
+	k.Name = name
+	k.GroupBy = l
+	k.FormerName = ""
+	k.Remark = ""
+	k.Primary = false
 	return k
 }
 

@@ -49,7 +49,8 @@ func (k KPI) Significance(now, before, cases, casesBefore float64) float64 {
 	}
 	least, most := 0.0, 1.0
 	if k.Bounds != nil {
-		least, most = k.Bounds[0], k.Bounds[1]
+		least = k.Bounds[0]
+		most = k.Bounds[1]
 	}
 	noise := k.noiseFactor() * (1/cases + 1/casesBefore)
 	variance := (now + before - 2*least) * (2*most - now - before)

@@ -97,8 +97,10 @@ func (l *localHourCache) at(t int64) (weekday, dayHour) {
 	if t < l.from || t >= l.to {
 		local := time.Unix(0, t).In(l.zone)
 		into := int64(local.Second())*int64(time.Second) + int64(local.Nanosecond())
-		l.from, l.to = t-into, t-into+int64(time.Minute)
-		l.day, l.hour = weekday((local.Weekday()+6)%7+1), dayHour(local.Hour()+1)
+		l.from = t - into
+		l.to = t - into + int64(time.Minute)
+		l.day = weekday((local.Weekday()+6)%7 + 1)
+		l.hour = dayHour(local.Hour() + 1)
 	}
 	return l.day, l.hour
 }

@@ -23,7 +23,8 @@ func clicksModule() module {
 }
 
 func clicksBoard(b *board) {
-	title, destination := collectors.ClickTitle, collectors.ClickDestination
+	title := collectors.ClickTitle
+	destination := collectors.ClickDestination
 	b.filter(element, "Click type", collectors.Clicks)
 	b.filter(title, "Button title", collectors.Clicks)
 	b.filter(target, "Target", collectors.Clicks)

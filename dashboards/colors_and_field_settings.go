@@ -176,7 +176,8 @@ func dashedIn(c string) []field {
 // bar draws a proportional bar in a table cell.
 func bar(c string) []field {
 	gauge := common.NewTableBarGaugeCellOptions()
-	gauge.Mode, gauge.ValueDisplayMode = new(common.BarGaugeDisplayModeBasic), new(common.BarGaugeValueModeText)
+	gauge.Mode = new(common.BarGaugeDisplayModeBasic)
+	gauge.ValueDisplayMode = new(common.BarGaugeValueModeText)
 	return []field{custom("cellOptions", gauge), fromZero(), setting("fieldMinMax", true, nil), color(c), minWidth(90)}
 }
 

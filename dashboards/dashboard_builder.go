@@ -103,7 +103,8 @@ func (b *board) line(height uint32, panels ...*panel) {
 	for _, p := range panels {
 		if p.width == 0 {
 			p.width = (remaining + flexible - 1) / flexible
-			remaining, flexible = remaining-p.width, flexible-1
+			remaining -= p.width
+			flexible--
 		}
 		b.place(p, x, b.y, height)
 		x += p.width

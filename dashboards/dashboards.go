@@ -82,7 +82,8 @@ func sharedPanelsFor(b *board) []*panel {
 func All(cfg Config) ([]Dashboard, error) {
 	var all []Dashboard
 	_, _, err := rules.Rules(cfg.Rules) // validates the rule settings
-	errs, limits := []error{err}, rules.Limits(cfg.Rules)
+	errs := []error{err}
+	limits := rules.Limits(cfg.Rules)
 	for _, m := range modules() {
 		if m.fill == nil {
 			continue
@@ -90,7 +91,8 @@ func All(cfg Config) ([]Dashboard, error) {
 		b := newBoard(cfg, m, limits)
 		m.fill(b)
 		d, err := b.build()
-		all, errs = append(all, d), append(errs, err)
+		all = append(all, d)
+		errs = append(errs, err)
 	}
 	return all, errors.Join(errs...)
 }

@@ -44,7 +44,8 @@ var roundSteps = []struct{ below, step time.Duration }{
 // View returns the view in which Grafana shows the panel for the time range with the given length and
 // end.
 func (p *Panel) View(length time.Duration, end time.Time) (View, error) {
-	points, minStep := float64(defaultPoints), model.Duration(scrapeInterval)
+	points := float64(defaultPoints)
+	minStep := model.Duration(scrapeInterval)
 	if p.MaxDataPoints != nil {
 		points = *p.MaxDataPoints
 	}

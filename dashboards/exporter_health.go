@@ -45,7 +45,8 @@ func (b *board) processScope() promql.Scope {
 	b.variable(promql.Instance, "Instance", self.BuildInfo, promql.Job)
 	s := b.scope
 	s.Target = append(slices.Clone(s.Target), promql.Selected(promql.Instance))
-	s.BotChannel, s.Replicas = nil, nil
+	s.BotChannel = nil
+	s.Replicas = nil
 	return s
 }
 
@@ -77,7 +78,8 @@ func (b *board) gauge(title, description string, d *metric.Def, valueUnit string
 }
 
 func healthBoard(b *board) {
-	b.Classic.Time.From, b.Classic.Refresh = "now-6h", new("30s")
+	b.Classic.Time.From = "now-6h"
+	b.Classic.Refresh = new("30s")
 	b.healthState()
 	b.healthProcesses()
 	b.healthEvents()
@@ -159,8 +161,9 @@ func (b *board) eventDelayChart() *panel {
 // healthProcesses adds the per-process details: NATS connection, checkpoints, configuration reloads
 // and resource usage.
 func (b *board) healthProcesses() {
-	stale, digest := upperLimit(time.Duration(rules.Settings[rules.Age](b.cfg.Rules.Alerts, "BotCheckpointStale").Above).Seconds(),
-		"BotCheckpointStale"), self.Digest.Labels
+	stale := upperLimit(time.Duration(rules.Settings[rules.Age](b.cfg.Rules.Alerts, "BotCheckpointStale").Above).Seconds(),
+		"BotCheckpointStale")
+	digest := self.Digest.Labels
 	b.collapsedRow("Processes")
 	b.line(6,
 		b.table("Processes", "Status of each exporter process. \"Counting since\" is the time of the first event that it counted. "+
@@ -204,7 +207,8 @@ func (b *board) received(d *metric.Def, over promql.Window, by ...metric.Label) 
 
 // healthEvents adds the panels about messages that were received, skipped, adjusted or rejected.
 func (b *board) healthEvents() {
-	rejected, overflow := countAll(collectors.EventsRejected), collectors.LabelOverflow.Labels
+	rejected := countAll(collectors.EventsRejected)
+	overflow := collectors.LabelOverflow.Labels
 	b.collapsedRow("Events")
 	b.line(8,
 		b.bars("Skipped and adjusted events", "Duplicate events and test events are skipped. An event is \"clamped\" if its timestamp is "+

@@ -17,11 +17,17 @@ import (
 // dashboard have the same content.
 func manifest(d *classic) (resource.Manifest, error) {
 	spec := v2.NewDashboard()
-	spec.Title, spec.Description, spec.Tags, spec.Editable, spec.CursorSync = *d.Title, d.Description, d.Tags, new(false),
-		v2.DashboardCursorSyncCrosshair
+	spec.Title = *d.Title
+	spec.Description = d.Description
+	spec.Tags = d.Tags
+	spec.Editable = new(false)
+	spec.CursorSync = v2.DashboardCursorSyncCrosshair
 	spec.TimeSettings = *v2.NewTimeSettingsSpec()
 	t := &spec.TimeSettings
-	t.From, t.To, t.AutoRefresh, t.WeekStart = d.Time.From, d.Time.To, *d.Refresh, new(v2.TimeSettingsSpecWeekStartMonday)
+	t.From = d.Time.From
+	t.To = d.Time.To
+	t.AutoRefresh = *d.Refresh
+	t.WeekStart = new(v2.TimeSettingsSpecWeekStartMonday)
 	t.AutoRefreshIntervals = []string{"30s", "1m", "5m", "15m", "1h"}
 	errs := []error{convertJSON(d.Links, &spec.Links)}
 	for i := range d.Annotations.List {
@@ -29,16 +35,21 @@ func manifest(d *classic) (resource.Manifest, error) {
 	}
 	for i := range d.Templating.List {
 		v, err := variableV2(&d.Templating.List[i])
-		spec.Variables, errs = append(spec.Variables, v), append(errs, err)
+		spec.Variables = append(spec.Variables, v)
+		errs = append(errs, err)
 	}
-	layout, top := v2.NewRowsLayoutKind(), uint32(0)
+	layout := v2.NewRowsLayoutKind()
+	top := uint32(0)
 	add := func(p *dashboard.Panel) {
 		name := fmt.Sprintf("panel-%d", *p.Id)
 		panel, err := panelV2(p)
-		spec.Elements[name], errs = v2.Element{PanelKind: panel}, append(errs, err)
+		spec.Elements[name] = v2.Element{PanelKind: panel}
+		errs = append(errs, err)
 		item := v2.NewGridLayoutItemKind()
-		item.Spec.X, item.Spec.Y, item.Spec.Width, item.Spec.Height = int64(p.GridPos.X), int64(p.GridPos.Y-top), int64(p.GridPos.W),
-			int64(p.GridPos.H)
+		item.Spec.X = int64(p.GridPos.X)
+		item.Spec.Y = int64(p.GridPos.Y - top)
+		item.Spec.Width = int64(p.GridPos.W)
+		item.Spec.Height = int64(p.GridPos.H)
 		item.Spec.Element.Name = name
 		grid := layout.Spec.Rows[len(layout.Spec.Rows)-1].Spec.Layout.GridLayoutKind
 		grid.Spec.Items = append(grid.Spec.Items, *item)
@@ -49,9 +60,12 @@ func manifest(d *classic) (resource.Manifest, error) {
 			continue
 		}
 		row := v2.NewRowsLayoutRowKind()
-		row.Spec.Title, row.Spec.Collapse, row.Spec.HideHeader, row.Spec.Layout.GridLayoutKind = p.RowPanel.Title, &p.RowPanel.Collapsed,
-			new(false), v2.NewGridLayoutKind()
-		layout.Spec.Rows, top = append(layout.Spec.Rows, *row), p.RowPanel.GridPos.Y+1
+		row.Spec.Title = p.RowPanel.Title
+		row.Spec.Collapse = &p.RowPanel.Collapsed
+		row.Spec.HideHeader = new(false)
+		row.Spec.Layout.GridLayoutKind = v2.NewGridLayoutKind()
+		layout.Spec.Rows = append(layout.Spec.Rows, *row)
+		top = p.RowPanel.GridPos.Y + 1
 		for i := range p.RowPanel.Panels {
 			add(&p.RowPanel.Panels[i])
 		}
@@ -73,8 +87,11 @@ func convertJSON(from, to any) error {
 
 func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 	k := v2.NewPanelKind()
-	k.Spec.Id, k.Spec.Title, k.Spec.Description = float64(*p.Id), *p.Title, p.Description
-	k.Spec.VizConfig.Group, k.Spec.VizConfig.Spec.Options = p.Type, p.Options
+	k.Spec.Id = float64(*p.Id)
+	k.Spec.Title = *p.Title
+	k.Spec.Description = p.Description
+	k.Spec.VizConfig.Group = p.Type
+	k.Spec.VizConfig.Spec.Options = p.Options
 	data := &k.Spec.Data.Spec
 	for _, t := range p.Targets {
 		q := v2.NewPanelQueryKind()
@@ -85,7 +102,8 @@ func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 		case datasource.Dataquery:
 			q.Spec.RefId, t.RefId, t.Datasource = *t.RefId, nil, nil
 			q.Spec.Query = queryV2(t)
-			q.Spec.Query.Group, q.Spec.Query.Datasource.Name = *p.Datasource.Type, p.Datasource.Uid
+			q.Spec.Query.Group = *p.Datasource.Type
+			q.Spec.Query.Datasource.Name = p.Datasource.Uid
 		}
 		data.Queries = append(data.Queries, *q)
 	}
@@ -93,7 +111,8 @@ func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 		data.Transformations = append(data.Transformations,
 			v2.TransformationKind{Kind: t.Id, Spec: v2.DataTransformerConfig{Id: t.Id, Options: t.Options}})
 	}
-	if data.QueryOptions.Interval = p.Interval; p.MaxDataPoints != nil {
+	data.QueryOptions.Interval = p.Interval
+	if p.MaxDataPoints != nil {
 		data.QueryOptions.MaxDataPoints = new(int64(*p.MaxDataPoints))
 	}
 	return k, convertJSON(p.FieldConfig, &k.Spec.VizConfig.Spec.FieldConfig)
@@ -101,7 +120,9 @@ func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 
 func queryV2(spec any) v2.DataQueryKind {
 	q := v2.NewDataQueryKind()
-	q.Group, q.Datasource, q.Spec = *promDatasource.Type, &v2.Dashboardv2beta1DataQueryKindDatasource{Name: promDatasource.Uid}, spec
+	q.Group = *promDatasource.Type
+	q.Datasource = &v2.Dashboardv2beta1DataQueryKindDatasource{Name: promDatasource.Uid}
+	q.Spec = spec
 	return *q
 }
 
@@ -109,7 +130,9 @@ func queryV2(spec any) v2.DataQueryKind {
 // because Grafana's Prometheus data source reads it from there.
 func annotationV2(a *dashboard.AnnotationQuery) v2.AnnotationQueryKind {
 	k := v2.NewAnnotationQueryKind()
-	k.Spec.Name, k.Spec.Enable, k.Spec.IconColor = a.Name, a.Enable, a.IconColor
+	k.Spec.Name = a.Name
+	k.Spec.Enable = a.Enable
+	k.Spec.IconColor = a.IconColor
 	k.Spec.Query = queryV2(prometheus.Dataquery{RefId: &a.Name, Expr: *a.Expr})
 	k.Spec.LegacyOptions = object{
 		"expr": a.Expr, "step": a.Step, "titleFormat": a.TitleFormat, "textFormat": a.TextFormat, "tagKeys": a.TagKeys,
@@ -126,18 +149,29 @@ func variableV2(v *dashboard.VariableModel) (v2.VariableKind, error) {
 	switch v.Type {
 	case dashboard.VariableTypeDatasource:
 		k := v2.NewDatasourceVariableKind()
-		k.Spec.Name, k.Spec.Label, k.Spec.PluginId = v.Name, v.Label, *v.Query.String
+		k.Spec.Name = v.Name
+		k.Spec.Label = v.Label
+		k.Spec.PluginId = *v.Query.String
 		return v2.VariableKind{DatasourceVariableKind: k}, convertJSON(v.Current, &k.Spec.Current)
 	case dashboard.VariableTypeCustom:
 		k := v2.NewCustomVariableKind()
-		k.Spec.Name, k.Spec.Label, k.Spec.Query, k.Spec.Hide = v.Name, v.Label, *v.Query.String, hide
+		k.Spec.Name = v.Name
+		k.Spec.Label = v.Label
+		k.Spec.Query = *v.Query.String
+		k.Spec.Hide = hide
 		return v2.VariableKind{CustomVariableKind: k},
 			errors.Join(convertJSON(v.Options, &k.Spec.Options), convertJSON(v.Current, &k.Spec.Current))
 	}
 	k := v2.NewQueryVariableKind()
-	k.Spec.Name, k.Spec.Label, k.Spec.Definition, k.Spec.AllValue, k.Spec.Hide = v.Name, v.Label, v.Definition, v.AllValue, hide
-	k.Spec.Multi, k.Spec.IncludeAll = v.Multi != nil, v.IncludeAll != nil
+	k.Spec.Name = v.Name
+	k.Spec.Label = v.Label
+	k.Spec.Definition = v.Definition
+	k.Spec.AllValue = v.AllValue
+	k.Spec.Hide = hide
+	k.Spec.Multi = v.Multi != nil
+	k.Spec.IncludeAll = v.IncludeAll != nil
 	k.Spec.Query = queryV2(object{"query": v.Query, "refId": v.Name})
-	k.Spec.Refresh, k.Spec.Sort = v2.VariableRefreshOnTimeRangeChanged, v2.VariableSortAlphabeticalCaseInsensitiveAsc
+	k.Spec.Refresh = v2.VariableRefreshOnTimeRangeChanged
+	k.Spec.Sort = v2.VariableSortAlphabeticalCaseInsensitiveAsc
 	return v2.VariableKind{QueryVariableKind: k}, convertJSON(v.Current, &k.Spec.Current)
 }

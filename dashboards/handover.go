@@ -49,7 +49,8 @@ func (b *board) longestWaitChart() *panel {
 }
 
 func handoverBoard(b *board) {
-	requests, waiting := countAll(collectors.HandoverRequests), b.of(collectors.HandoverWaitingRecent)
+	requests := countAll(collectors.HandoverRequests)
+	waiting := b.of(collectors.HandoverWaitingRecent)
 	// Show the number of waiting users only for bots that hand chats over to a live human agent. If
 	// a bot only creates tickets, no events report who is waiting, and 0 would be misleading.
 	inChat := func(by ...metric.Label) promql.Expr {

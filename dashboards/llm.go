@@ -27,7 +27,8 @@ func llmModule() module {
 // cost shows the cost in each currency and its change. It omits the earlier cost, so that two
 // currencies fit in the tile.
 func (b *board) cost() *panel {
-	cost, currency := countAll(collectors.LLMCost), legendOf(collectors.Currency)
+	cost := countAll(collectors.LLMCost)
+	currency := legendOf(collectors.Currency)
 	now := b.total(cost, collectors.Currency)
 	change := now.Per(b.scope.KPI(cost, promql.Range, compareOffset, collectors.Currency)).Sub(promql.Number(1))
 	return b.stat("LLM cost", "Total cost of LLM calls in each currency, and its change since the period selected under \"Compare "+

@@ -59,7 +59,8 @@ func (b *board) errorsChart() *panel {
 // costChart charts the cost, and the calls that it does not include. It uses lines, because stacked
 // bars would add up different currencies.
 func (b *board) costChart() *panel {
-	cost, currency := countAll(collectors.LLMCost), collectors.Currency
+	cost := countAll(collectors.LLMCost)
+	currency := collectors.Currency
 	return b.lines("LLM cost over time", "Cost of LLM calls in each step, with one line per currency. Bars on the right axis count the "+
 		"calls that are missing from the cost because their price is unknown."+comparisonLineNote).
 		partsOver(cost, currency).

@@ -72,7 +72,8 @@ func valueModule() module {
 // moneySaved shows the value of the chats minus the LLM cost in the same currency. Costs in other
 // currencies are listed separately.
 func (b *board) moneySaved() *panel {
-	currency, in := cmp.Or(b.cfg.Value.Currency, event.DefaultCurrency), collectors.Currency
+	currency := cmp.Or(b.cfg.Value.Currency, event.DefaultCurrency)
+	in := collectors.Currency
 	none := promql.Number(0).Func("vector")
 	cost := func(ago promql.Window) promql.Expr {
 		return b.scope.Count(collectors.Cost.Numerator.Is(in.Name, currency), promql.Range, ago).Or(none)

@@ -47,7 +47,8 @@ func (b *board) allHeadlines() (all headlines) {
 		for _, p := range slices.Concat(h.numbers, h.trends) {
 			panels = append(panels, p.link(m.title, m.uid))
 		}
-		all.numbers, all.trends = append(all.numbers, h.numbers...), append(all.trends, h.trends...)
+		all.numbers = append(all.numbers, h.numbers...)
+		all.trends = append(all.trends, h.trends...)
 	}
 	return all
 }

@@ -59,8 +59,12 @@ func (b *board) panel(title, description string, builder cog.Builder[dashboard.P
 	b.id++
 	built, err := builder.Build()
 	p := &panel{Panel: Panel{Panel: built}, board: b, noValueColor: neutral, err: err}
-	p.Id, p.Title, p.Description, p.Datasource = new(b.id), &title, &description, &promDatasource
-	p.Transparent, p.RepeatDirection = nil, nil
+	p.Id = new(b.id)
+	p.Title = &title
+	p.Description = &description
+	p.Datasource = &promDatasource
+	p.Transparent = nil
+	p.RepeatDirection = nil
 	if p.FieldConfig == nil {
 		p.FieldConfig = dashboard.NewFieldConfigSource()
 	}
@@ -189,7 +193,8 @@ func (p *panel) limitLine(l limit) *panel {
 
 // reuseQueriesOf makes p show another panel's query results.
 func (p *panel) reuseQueriesOf(from *panel) *panel {
-	p.Datasource, p.Metrics = &common.DataSourceRef{Type: new("datasource"), Uid: new("-- Dashboard --")}, from.Metrics
+	p.Datasource = &common.DataSourceRef{Type: new("datasource"), Uid: new("-- Dashboard --")}
+	p.Metrics = from.Metrics
 	p.Targets = []variants.Dataquery{datasource.Dataquery{RefId: new("A"), PanelId: *from.Id, Datasource: p.Datasource}}
 	return p
 }
@@ -241,7 +246,8 @@ func (p *panel) query(name string, instant bool, format prometheus.PromQueryForm
 		}
 	}
 	if p.Interval == nil && strings.Contains(text, string(promql.Interval)) {
-		p.MaxDataPoints, p.Interval = new(sampledPoints), new("5m")
+		p.MaxDataPoints = new(sampledPoints)
+		p.Interval = new("5m")
 	}
 	q := prometheus.Dataquery{RefId: new(refID(len(p.Targets))), Expr: text, LegendFormat: &name, Instant: &instant}
 	if format != "" {

@@ -26,7 +26,8 @@ func (b *board) assignIDs() {
 		if id, err := strconv.ParseUint(text, 10, 32); err != nil {
 			panic("BUG: ids.txt: " + line)
 		} else if uid == b.UID {
-			idsByTitle[title], last = append(idsByTitle[title], uint32(id)), max(last, uint32(id))
+			idsByTitle[title] = append(idsByTitle[title], uint32(id))
+			last = max(last, uint32(id))
 		}
 	}
 	next := func(title string) uint32 {

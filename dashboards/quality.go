@@ -15,8 +15,10 @@ func qualityModule() module {
 
 func qualityBoard(b *board) {
 	side := collectors.GuardrailChecks.Label("source")
-	judge, judgment := collectors.EvaluationEvaluator, collectors.EvaluationLabel
-	v, all := b.cfg.Verified, collectors.AllEvaluations
+	judge := collectors.EvaluationEvaluator
+	judgment := collectors.EvaluationLabel
+	v := b.cfg.Verified
+	all := collectors.AllEvaluations
 	looked := all.Numerator.Is(judge.Name, v.Evaluator)
 	settled := share("Verified resolution rate", looked.Is(judgment.Name, v.Label), looked)
 	const noCheck, noEvaluation, scoreOnly = "No recent data on guardrails", "No recent data on evaluations", "(score only)"

@@ -65,7 +65,8 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 // segmentRankColumn adds the Bayesian average of each segment's share of escalated and abandoned chats.
 // It is colored by the thresholds of the containment rate.
 func (p *panel) segmentRankColumn(chats outcomeCounts) *panel {
-	b, segment := p.board, collectors.Segment
+	b := p.board
+	segment := collectors.Segment
 	prior := promql.Number(collectors.RankingPrior)
 	none := promql.Number(0).Mul(b.of(collectors.SegmentChats).Now().Sum(segment))
 	engaged := b.total(count(chats.engaged()), segment).Where(">=", collectors.MinRankedSample)

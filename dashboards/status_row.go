@@ -27,9 +27,11 @@ func (b *board) statusLine(extra ...*panel) {
 		age.link("Exporter health", healthUID)
 	}
 	// Each pair of heights shows whole rows: two on a module's dashboard, and three on the overview.
-	height, rowHeight := uint32(tileHeight), common.TableCellHeightLg
+	height := uint32(tileHeight)
+	rowHeight := common.TableCellHeightLg
 	if b.UID == overviewUID {
-		height, rowHeight = tileHeight+1, common.TableCellHeightMd
+		height = tileHeight + 1
+		rowHeight = common.TableCellHeightMd
 	}
 	list := b.alertList()
 	options[table.Options](list).CellHeight = &rowHeight

@@ -167,7 +167,9 @@ func (p *panel) arrangeColumns() {
 	for _, c := range p.calc {
 		p.transform("calculateField", c)
 	}
-	exclude, order, rename := object{"Time": true}, object{}, object{}
+	exclude := object{"Time": true}
+	order := object{}
+	rename := object{}
 	for _, name := range p.hidden {
 		exclude[name] = true
 	}
@@ -190,7 +192,9 @@ func (b *board) barsFromTable(title, description string, all *panel, l metric.La
 	p := b.breakdown(title, description).reuseQueriesOf(all).grouped(l).transform("sortBy", sortOptions(l.Name, false)).
 		override("byName", l.Name, mapped(nameMapping(styles)))
 	o := options[bargauge.Options](p)
-	o.ReduceOptions, o.NamePlacement, o.MinVizHeight = perRowOptions(len(l.Values)), common.BarGaugeNamePlacementLeft, 8
+	o.ReduceOptions = perRowOptions(len(l.Values))
+	o.NamePlacement = common.BarGaugeNamePlacementLeft
+	o.MinVizHeight = 8
 	return p
 }
 

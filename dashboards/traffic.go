@@ -53,7 +53,8 @@ func (b *board) weeklyTraffic() promql.Expr {
 func trafficBoard(b *board) {
 	b.Classic.Time.From = "now-7d" // a shorter range leaves days of the week empty
 	inTitles := b.labelValuesVariable("zone", zone, self.TimeZone, promql.Job)
-	inTitles.Hide, inTitles.Current = new(dashboard.VariableHideHideVariable), option("", "")
+	inTitles.Hide = new(dashboard.VariableHideHideVariable)
+	inTitles.Current = option("", "")
 	b.addVariable(inTitles)
 	week := b.heatTable(b.weeklyTraffic()).withWidth(14).noValue(noMessage)
 

@@ -71,8 +71,10 @@ func (b *board) allBots() promql.Scope {
 // the selected bots. "All" expands to ".*", for which Prometheus needs no index lookup.
 func (b *board) variable(l metric.Label, label string, def *metric.Def, with ...metric.Label) {
 	v := b.labelValuesVariable(l.Name, l, def, with...)
-	v.Label, v.AllValue = &label, new(".*")
-	v.Multi, v.IncludeAll = new(true), new(true)
+	v.Label = &label
+	v.AllValue = new(".*")
+	v.Multi = new(true)
+	v.IncludeAll = new(true)
 	v.Current = &dashboard.VariableOption{
 		Selected: new(true), Text: dashboard.StringOrArrayOfString{ArrayOfString: []string{"All"}},
 		Value: dashboard.StringOrArrayOfString{ArrayOfString: []string{"$__all"}},
@@ -81,7 +83,8 @@ func (b *board) variable(l metric.Label, label string, def *metric.Def, with ...
 }
 
 func (b *board) labelValuesVariable(name string, l metric.Label, def *metric.Def, with ...metric.Label) dashboard.VariableModel {
-	matchers, series := b.cfg.matchers(), def.Name
+	matchers := b.cfg.matchers()
+	series := def.Name
 	for _, w := range with {
 		matchers = append(matchers, promql.Selected(w))
 	}
@@ -115,7 +118,8 @@ func (b *board) addCustomVariable(variable promql.Window, label string, selected
 	for i := 0; i < len(pairs); i += 2 {
 		query = append(query, pairs[i]+" : "+pairs[i+1])
 		o := option(pairs[i], pairs[i+1])
-		if *o.Selected = i/2 == selected; *o.Selected {
+		*o.Selected = i/2 == selected
+		if *o.Selected {
 			v.Current = o
 		}
 		v.Options = append(v.Options, *o)

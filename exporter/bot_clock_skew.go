@@ -80,10 +80,13 @@ func (c *clockSkewDetector) observe(e *event.Event, stored int64, past, future t
 	}
 	if skew.expired(stored) && skew.lastEvent > skew.stored {
 		// The bot has recovered, so its old events must not let a single device revive the warning.
-		skew.recent, skew.suspicious = [skewWindow]uint32{}, 0
+		skew.recent = [skewWindow]uint32{}
+		skew.suspicious = 0
 	}
 	skew.add(uint32(maphash.String(chatHashSeed, e.Chat))|1, stored)
-	skew.stored, skew.age, skew.outOfBounds = stored, age, outOfBounds
+	skew.stored = stored
+	skew.age = age
+	skew.outOfBounds = outOfBounds
 }
 
 // track returns the state of a bot, or nil if too many other bots are active.

@@ -7,7 +7,8 @@ import "slices"
 func (e *Engine) BotProblems() map[string][]string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	now, problems := e.set.Clock(), map[string][]string{}
+	now := e.set.Clock()
+	problems := map[string][]string{}
 	add := func(bot, problem string) {
 		if !slices.Contains(problems[bot], problem) {
 			problems[bot] = append(problems[bot], problem)

@@ -132,7 +132,8 @@ func (e *Engine) Status() Status {
 // statusLocked returns the current status. The caller must hold e.mu.
 func (e *Engine) statusLocked() Status {
 	s := e.status
-	s.Position, s.Lost = e.position, e.lost
+	s.Position = e.position
+	s.Lost = e.lost
 	s.Clock, s.FirstMessageTime, s.Samples = time.Unix(0, e.set.Clock()), e.firstMessageTime(), e.set.Samples()
 	s.LastEvent = e.history.lastEvent.Time
 	s.DoubleCounted, s.ClockWarnings = e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
@@ -160,18 +161,24 @@ func (e *Engine) streamOpened(info stream.Info) {
 		// Messages that the stream dropped before the very first start are not counted as lost.
 		e.position.Seq = max(e.position.Seq, info.First-min(1, info.First))
 	}
-	e.position.Stream, e.position.Created, e.position.Subjects = info.Name, info.Created, info.Filter
+	e.position.Stream = info.Name
+	e.position.Created = info.Created
+	e.position.Subjects = info.Filter
 	if len(info.Subjects) > 0 {
 		e.dropEstimatedCount(e.position)
 	}
 	watermark := e.watermarkIn(e.position)
 	s.watermarkSeq = watermark.Seq
-	if e.gate = max(e.gate, watermark.Count); e.gate > 0 && !s.CaughtUp {
+	e.gate = max(e.gate, watermark.Count)
+	if e.gate > 0 && !s.CaughtUp {
 		s.LastScrapeTime = e.set.Clock() // applyBatch advances LastScrapeTime as it replays messages up to the last scrape
 	}
 	e.dropForeignWatermark(e.position)
-	s.stream, s.Mismatch, s.Reason = info, nil, ""
-	s.Last, s.Pending = info.Last, info.Pending
+	s.stream = info
+	s.Mismatch = nil
+	s.Reason = ""
+	s.Last = info.Last
+	s.Pending = info.Pending
 	if info.First > e.position.Seq+1 { // the stream dropped messages before they were read
 		if len(info.Subjects) == 0 { // with a subject filter, nothing counts as lost: the messages may have had other subjects
 			e.addLost(info.First - 1 - e.position.Seq)
@@ -182,7 +189,9 @@ func (e *Engine) streamOpened(info stream.Info) {
 	switch {
 	case s.CaughtUp:
 	case s.target == 0:
-		s.target, s.replaySince, s.replayFrom = max(info.Last, watermark.Seq), time.Now(), e.position.Seq
+		s.target = max(info.Last, watermark.Seq)
+		s.replaySince = time.Now()
+		s.replayFrom = e.position.Seq
 	// The stream may now end before the catch-up target. Lower the target only if the stream is not
 	// replicated, because a new leader may briefly report too few messages.
 	case info.Replicas < 2:
@@ -216,7 +225,8 @@ func (e *Engine) updateCatchUp(pending uint64) {
 		e.applyPendingSettings()
 	}
 	if !s.CaughtUp && reached && e.settingsSaved {
-		s.CaughtUp, s.Remaining = true, 0
+		s.CaughtUp = true
+		s.Remaining = 0
 		e.gate = 0
 		e.checkpointer.trigger() // save now, so that these messages need not be replayed again after a crash
 		e.log.Info("caught up", "sequence", seq, "messages", seq-min(s.replayFrom, seq), "took",
@@ -226,11 +236,13 @@ func (e *Engine) updateCatchUp(pending uint64) {
 		}
 	}
 	if s.CaughtUp {
-		s.Phase, s.Reason = PhaseLive, ""
+		s.Phase = PhaseLive
+		s.Reason = ""
 		return
 	}
 	if reached {
-		s.Remaining, s.Reason = 0, "the settings have changed, so KPIs are hidden until the next checkpoint is written; "+
+		s.Remaining = 0
+		s.Reason = "the settings have changed, so KPIs are hidden until the next checkpoint is written; " +
 			"if this takes long, check the log for checkpoint errors"
 		return
 	}
@@ -245,7 +257,8 @@ func (e *Engine) updateCatchUp(pending uint64) {
 				"after_sequence", seq)
 		}
 	} else {
-		s.Remaining, s.Reason = s.target-seq, ""
+		s.Remaining = s.target - seq
+		s.Reason = ""
 		if pending > 0 && len(s.stream.Subjects) > 0 { // the subject filter may exclude some of the remaining messages
 			s.Remaining = min(s.Remaining, pending)
 		}
@@ -267,7 +280,8 @@ func (e *Engine) recordInterruption(err error) {
 	var mismatch *stream.Mismatch
 	switch {
 	case errors.As(err, &mismatch):
-		s.Phase, s.Mismatch = PhaseMismatch, mismatch
+		s.Phase = PhaseMismatch
+		s.Mismatch = mismatch
 	case s.Mismatch != nil: // a mismatch is cleared only after a stream has been verified
 	case errors.Is(err, stream.ErrNoStream):
 		s.Phase = PhaseNoStream

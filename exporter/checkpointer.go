@@ -60,7 +60,10 @@ func newCheckpointer(cfg config.Config, store Store, log *slog.Logger, metrics *
 // restored tells the checkpointer which checkpoint was loaded at startup, and what its counter
 // values and its finished days were.
 func (c *checkpointer) restored(cp *Checkpoint, state *counterSnapshot, days []history.File) {
-	c.exists, c.epoch, c.counters, c.days = true, cp.Epoch, state, days
+	c.exists = true
+	c.epoch = cp.Epoch
+	c.counters = state
+	c.days = days
 	c.seq.Store(cp.Seq)
 	c.attemptedSeq.Store(cp.Seq)
 	c.metrics.checkpointSize.Set(float64(cp.Size))
@@ -165,7 +168,10 @@ func (c *checkpointer) saveCheckpoint() error {
 		return err
 	}
 	elapsed := time.Since(start)
-	c.exists, c.epoch, c.counters, c.days = true, cp.Epoch, current, cp.days
+	c.exists = true
+	c.epoch = cp.Epoch
+	c.counters = current
+	c.days = cp.days
 	c.seq.Store(cp.Seq)
 	c.failures.Store(0)
 	c.metrics.checkpointDuration.Set(elapsed.Seconds())

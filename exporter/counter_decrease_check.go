@@ -20,7 +20,8 @@ type counterSnapshot struct {
 func readCounters(set *collectors.Set) *counterSnapshot {
 	c := &counterSnapshot{set: set, removals: set.Removals()}
 	for _, f := range set.Families() {
-		values, total := countsOf(f), 0.0
+		values := countsOf(f)
+		total := 0.0
 		for _, v := range values {
 			total += v
 		}
@@ -29,7 +30,8 @@ func readCounters(set *collectors.Set) *counterSnapshot {
 				total += v
 			}
 		}
-		c.values, c.totals = append(c.values, values), append(c.totals, total)
+		c.values = append(c.values, values)
+		c.totals = append(c.totals, total)
 	}
 	return c
 }

@@ -25,7 +25,8 @@ type decodeResult struct {
 
 func (b *decodedBatch) decode(cfg *event.Config) {
 	if b.config != cfg {
-		b.config, b.decoder = cfg, event.NewDecoder(*cfg)
+		b.config = cfg
+		b.decoder = event.NewDecoder(*cfg)
 	}
 	b.results = slices.Grow(b.results[:0], len(b.Messages))[:len(b.Messages)]
 	for i, m := range b.Messages {

@@ -58,7 +58,8 @@ func (d *doubleCountDetector) observe(e *event.Event, stored int64, log *slog.Lo
 	if slot.chat != chat {
 		*slot = chatSources{chat: chat}
 	}
-	slot.traces, slot.events = slot.traces || traced, slot.events || !traced
+	slot.traces = slot.traces || traced
+	slot.events = slot.events || !traced
 	if !slot.traces || !slot.events {
 		return
 	}

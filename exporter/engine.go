@@ -93,7 +93,8 @@ func (e *Engine) restore() error {
 		e.freshStart = true
 		return nil
 	case errors.Is(err, ErrDamaged):
-		e.freshStart, e.loadErr = true, err
+		e.freshStart = true
+		e.loadErr = err
 		e.log.Error("failed to load any checkpoint", "err", err)
 		return nil
 	}
@@ -107,12 +108,14 @@ func (e *Engine) restore() error {
 	e.set = set
 	e.activate(counting)
 	e.restoreRecorder(cp)
-	if e.cfg = e.cfg.WithLegacyDefaults(e.active.Legacy); e.cfg.Legacy {
+	e.cfg = e.cfg.WithLegacyDefaults(e.active.Legacy)
+	if e.cfg.Legacy {
 		e.log.Info("keeping the previous version's defaults for messenger channels; to use the new defaults, add them to the configuration file",
 			"new", config.MessengerDefaults())
 	}
 	e.settingsPending = e.cfg.ChangesFrom(e.active) != ""
-	e.position, e.lost = cp.Position, cp.Lost
+	e.position = cp.Position
+	e.lost = cp.Lost
 	e.gate = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
 	e.history.restore(cp.History)
 	e.checkpointer.restored(cp, readCounters(e.set), e.recorder.Finished())
@@ -150,7 +153,8 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
 			e.addLost(lost)
 		}
-		if e.applyMessage(m, &b.results[i]); m.Seq <= e.status.watermarkSeq {
+		e.applyMessage(m, &b.results[i])
+		if m.Seq <= e.status.watermarkSeq {
 			e.status.LastScrapeTime = e.set.Clock()
 		}
 		if m.Seq == e.digests.next {

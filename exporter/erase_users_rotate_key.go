@@ -54,7 +54,8 @@ func Erase(cfg config.Config, store GenerationStore, users []UserRef, begin func
 	if err != nil {
 		return session.Erased{}, err
 	}
-	before, unknownNameErr := readCounters(set), checkNamesKnown(set, users)
+	before := readCounters(set)
+	unknownNameErr := checkNamesKnown(set, users)
 	erased, unnamedErr := eraseFrom(set, users)
 	if erased.Any() {
 		if err := begin(); err != nil {
@@ -71,7 +72,8 @@ func Erase(cfg config.Config, store GenerationStore, users []UserRef, begin func
 			readErr = errors.Join(readErr, fmt.Errorf("cannot search an older checkpoint: %w", err))
 			continue
 		}
-		if erased, _ = eraseFrom(set, users); erased.Any() {
+		erased, _ = eraseFrom(set, users)
+		if erased.Any() {
 			if err := begin(); err != nil {
 				return session.Erased{}, err
 			}
@@ -87,7 +89,8 @@ func eraseFrom(set *collectors.Set, users []UserRef) (erased session.Erased, unn
 	for i, p := range users {
 		channels := p.Channels
 		if len(channels) == 0 {
-			if channels = seen; !all {
+			channels = seen
+			if !all {
 				unnamedErr = ErrUnknownChannels
 			}
 		}

@@ -161,7 +161,8 @@ func (d *divergenceSearch) bisectByTime(ctx context.Context, lo, hi stream.Appli
 	// Binary search over sequence numbers. The lower bound, "common", is always a message that was
 	// applied. The upper bound, "end", is always a sequence number whose message was not applied or
 	// does not exist.
-	common, end := lo, hi.Seq
+	common := lo
+	end := hi.Seq
 	for end-common.Seq > 1 {
 		middle := common.Seq + (end-common.Seq)/2
 		m, err := d.next(ctx, middle-1)

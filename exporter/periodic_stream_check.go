@@ -27,7 +27,8 @@ const (
 // watch periodically checks the stream, because a consumer may stay silent forever if its stream
 // was replaced or its server is lagging.
 func (e *Engine) watch(ctx context.Context, stop context.CancelCauseFunc) {
-	end, check := time.NewTicker(endCheckInterval), time.NewTicker(e.cfg.WatchInterval)
+	end := time.NewTicker(endCheckInterval)
+	check := time.NewTicker(e.cfg.WatchInterval)
 	defer end.Stop()
 	defer check.Stop()
 	var progress progressChecks
@@ -55,7 +56,8 @@ func (e *Engine) watch(ctx context.Context, stop context.CancelCauseFunc) {
 // has no pending messages, checkEnd asks the stream leader whether anything is left to read.
 func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
 	e.mu.Lock()
-	s, at := e.status, e.position
+	s := e.status
+	at := e.position
 	e.mu.Unlock()
 	if s.CaughtUp || s.Pending > 0 || max(at.Seq, s.drainedToSeq) >= s.target {
 		return s.CaughtUp
@@ -127,13 +129,15 @@ func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 	next, tail, err := e.source.Peek(ctx, at)
 	if err == nil && next == nil {
 		c.stalled = 0
-		if c.empty++; c.empty >= 2 {
+		c.empty++
+		if c.empty >= 2 {
 			e.skipToEnd(at, tail.Last)
 		}
 		return nil
 	}
 	c.empty = 0
-	if c.stalled++; c.stalled >= 2 {
+	c.stalled++
+	if c.stalled >= 2 {
 		e.log.Warn("consumer is not making progress; restarting it", "sequence", at.Seq, "last_sequence", info.Last, "err", err)
 		return errStalled
 	}

@@ -67,7 +67,8 @@ func (r *rejectHistory) add(m *stream.Message, reject event.Reject, log *slog.Lo
 	}
 	log.Info("rejected event", "reason", entry.Reason, "field", entry.Field, "sequence", entry.Sequence, "kind", entry.Kind,
 		"not_logged", s.suppressed)
-	s.at, s.suppressed = now, 0
+	s.at = now
+	s.suppressed = 0
 }
 
 // Rejects returns the most recently rejected messages, newest first.

@@ -23,7 +23,8 @@ func (e *Engine) restoreRecorder(cp *Checkpoint) {
 	zone := e.active.KPIs.Session.Location
 	if section, ok := cp.historySection(); ok {
 		var err error
-		if e.recorder, err = history.Restore(section, e.set, zone); err == nil {
+		e.recorder, err = history.Restore(section, e.set, zone)
+		if err == nil {
 			return
 		}
 		e.log.Error("failed to restore the report history from the checkpoint; its newest day may be incomplete", "err", err)
@@ -57,7 +58,8 @@ func (e *Engine) storeDays(days []history.File) (left []history.File) {
 func (e *Engine) UnstoredHistory(now time.Time) ([]history.File, Status) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	status, until := e.statusLocked(), now.UnixNano()
+	status := e.statusLocked()
+	until := now.UnixNano()
 	if status.Phase != PhaseLive || status.Pending > 0 {
 		until = 0
 	}

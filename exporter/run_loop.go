@@ -60,7 +60,8 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 			"alternatively, %s", e.loadErr,
 			info.First, RecountHint)
 	}
-	e.loadErr, e.tailMissingSince = nil, time.Time{}
+	e.loadErr = nil
+	e.tailMissingSince = time.Time{}
 	e.streamOpened(info)
 	ctx, cancel := context.WithCancelCause(ctx)
 	var watching sync.WaitGroup
@@ -68,7 +69,8 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 	defer cancel(nil)
 	watching.Go(func() { e.watch(ctx, cancel) })
 	err = prefetch.Each(func(b *decodedBatch) (err error) {
-		if b.Batch, err = e.source.Next(ctx); err == nil {
+		b.Batch, err = e.source.Next(ctx)
+		if err == nil {
 			b.decode(e.decoderConfig.Load())
 		}
 		return err

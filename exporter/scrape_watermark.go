@@ -31,7 +31,8 @@ func (e *Engine) RecordScrape(at stream.Position) {
 		e.log.Warn("failed to save the position of the last scrape; counters may decrease after a crash", "err", err)
 		return
 	}
-	e.watermark.at, e.watermark.countEstimated = at, false
+	e.watermark.at = at
+	e.watermark.countEstimated = false
 }
 
 // restoreWatermark loads the scrape watermark of the previous process. The state must already have

@@ -9,7 +9,8 @@ package exporter
 // After the switch, KPIs are withheld until a checkpoint has been written. Otherwise, a crash could
 // make the switch happen again at a different message.
 func (e *Engine) applyPendingSettings() {
-	e.settingsPending, e.settingsSaved = false, false
+	e.settingsPending = false
+	e.settingsSaved = false
 	description := e.cfg.ChangesFrom(e.active)
 	e.activate(e.cfg.RecordChange(e.active, e.position.Seq))
 	e.set = e.recorder.Reconfigure(e.cfg.KPIs)
@@ -35,7 +36,8 @@ func (e *Engine) checkpointSaved(cp *Checkpoint) {
 	if e.settingsSaved || cp.Fingerprint != e.fingerprint {
 		return
 	}
-	if e.settingsSaved = true; e.status.Phase == PhaseCatchingUp {
+	e.settingsSaved = true
+	if e.status.Phase == PhaseCatchingUp {
 		e.updateCatchUp(e.status.Pending)
 	}
 }

@@ -69,19 +69,22 @@ func (d *digester) reset() {
 // pause after a digest.
 func (d *digester) compute(seq uint64, set *collectors.Set, wanted bool) {
 	d.skipTo(seq)
-	boundary, start := seq-seq%d.every, time.Now()
+	boundary := seq - seq%d.every
+	start := time.Now()
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	if !wanted || d.busy || start.Before(d.notBefore) {
 		return
 	}
 	d.busy = true
-	generation, sections := d.generation, set.Sections()
+	generation := d.generation
+	sections := set.Sections()
 	d.wg.Go(func() {
 		sum := digestOf(sections)
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		d.busy, d.notBefore = false, time.Now().Add(d.pauseFactor*time.Since(start))
+		d.busy = false
+		d.notBefore = time.Now().Add(d.pauseFactor * time.Since(start))
 		if d.generation == generation {
 			d.list = append(d.list, Digest{boundary, sum})
 			d.list = slices.Delete(d.list, 0, max(0, len(d.list)-digestsKept))
@@ -174,7 +177,8 @@ func (c *digestCollector) Collect(ch chan<- prometheus.Metric) {
 // comparable only if their basis is equal.
 func (e *Engine) digestBasis() string {
 	e.mu.Lock()
-	at, fingerprint := e.position, e.fingerprint
+	at := e.position
+	fingerprint := e.fingerprint
 	e.mu.Unlock()
 	sum := sha256.Sum256(fmt.Appendf(nil, "%d %q %d %d %q %q %s",
 		collectors.StateVersion, at.Stream, at.Created.UnixNano(), at.Epoch, at.Subjects, e.cfg.KeyID, fingerprint))

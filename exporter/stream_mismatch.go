@@ -108,10 +108,15 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 	e.log.Warn("switching to another stream", "field", m.Field, "have", m.Have, "want", m.Want)
 	if e.cfg.OnMismatch == config.Reset {
 		e.activate(e.cfg)
-		e.set, e.settingsPending, e.settingsSaved, e.lost, e.gate = e.recorder.Restart(e.cfg.KPIs), false, true, 0, 0
+		e.set = e.recorder.Restart(e.cfg.KPIs)
+		e.settingsPending = false
+		e.settingsSaved = true
+		e.lost = 0
+		e.gate = 0
 	}
 	e.recorder.Interrupt() // the old stream may have had further messages
-	e.history, e.status.LastScrapeTime = appliedHistory{}, 0
+	e.history = appliedHistory{}
+	e.status.LastScrapeTime = 0
 	e.restartAt(to)
 }
 
@@ -121,7 +126,9 @@ func (e *Engine) restartAt(at stream.Position) {
 	e.gate = at.Count + e.behindWatermark()
 	e.position = at
 	e.digests.reset()
-	e.status.CaughtUp, e.status.target, e.status.drainedToSeq = false, 0, 0
+	e.status.CaughtUp = false
+	e.status.target = 0
+	e.status.drainedToSeq = 0
 }
 
 // checkCoversWatermark detects that the broker has lost messages that were already counted in a

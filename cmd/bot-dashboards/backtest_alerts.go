@@ -82,7 +82,8 @@ func scrapedQuery(selector string, window time.Duration) (string, error) {
 // minute. The result can be before the range if the data is older. It searches with a long step
 // first, because Prometheus limits the number of steps in a query.
 func (c *checker) firstSample(ctx context.Context, selector string) (time.Time, error) {
-	first, span := c.now, c.span
+	first := c.now
+	span := c.span
 	for _, step := range []time.Duration{(c.span / maxSteps).Truncate(time.Hour) + time.Hour, time.Minute} {
 		query, err := scrapedQuery(selector, step)
 		if err != nil {
@@ -240,9 +241,11 @@ func (r *alertTimeline) String() string {
 	var total time.Duration
 	var when []string
 	for i, s := range r.fired {
-		length, state := s.until.Sub(s.from)+r.step+r.keepFiringFor, ""
+		length := s.until.Sub(s.from) + r.step + r.keepFiringFor
+		state := ""
 		if s.from.Add(length).After(r.now) {
-			length, state = r.now.Sub(s.from).Truncate(time.Minute), " (still firing)"
+			length = r.now.Sub(s.from).Truncate(time.Minute)
+			state = " (still firing)"
 		}
 		total += length
 		if i < maxListed {

@@ -148,7 +148,8 @@ func generate(cfg dashboards.Config) (dashboards.Files, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg.Rules.Selector, cfg.Rules.Folder = cfg.Selector, cfg.Folder
+	cfg.Rules.Selector = cfg.Selector
+	cfg.Rules.Folder = cfg.Folder
 	records, list, err := rules.Rules(cfg.Rules)
 	if err != nil {
 		return nil, err
@@ -229,7 +230,8 @@ func emptyObsoleteRuleFiles(files dashboards.Files, dir string) (emptied []strin
 		if !bytes.HasPrefix(head, []byte("# Generated from the metric definitions")) {
 			continue // keep files that bot-dashboards did not generate
 		}
-		if files[name] = append(head, "\ngroups: []\n"...); !bytes.Equal(files[name], text) {
+		files[name] = append(head, "\ngroups: []\n"...)
+		if !bytes.Equal(files[name], text) {
 			emptied = append(emptied, path)
 		}
 	}

@@ -44,7 +44,8 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		"On a terminal, a repeated problem is printed only three times. To see every occurrence, redirect the output to a file or "+
 		"a pipe.\n\n"+
 		"Exits with 1 if any event is rejected or a chat log cannot be interpreted, and with 2 if the file cannot be read.")
-	settings, broker := cli.AddSettingFlags(cmd), cli.AddNATSFlags(cmd)
+	settings := cli.AddSettingFlags(cmd)
+	broker := cli.AddNATSFlags(cmd)
 	flags := cli.AddAnalysisFlags(cmd, cli.AnalysisCommand{
 		File: cli.InputFileHelp + " The file may contain OTLP traces instead. Specify only one file.",
 		From: "Report only events at or after this time. " + report.TimeHelp,
@@ -70,7 +71,8 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		source, natsErr := broker.SourceOptions()
 		file, fileErr := inputfile.New(flags, cfg, std, slog.New(slog.DiscardHandler))
 		explainer, traceErr := traceSettings(std.Warn)
-		switch err = errors.Join(err, natsErr, fileErr, traceErr); {
+		err = errors.Join(err, natsErr, fileErr, traceErr)
+		switch {
 		case err != nil:
 			return 2, err
 		case *live == (file != nil):
@@ -86,9 +88,12 @@ func checkCommand(app *kingpin.Application) (string, cli.Command) {
 		if err = errors.Join(err, spanErr); err != nil {
 			return 2, err
 		}
-		c.traces.Config, c.sharedIDs.includeTest = cfg.Events, cfg.KPIs.IncludeTest
-		if c.explainEach = *explainEach; *explainEach || *live {
-			c.explainer, c.seen = explain.New(cfg.KPIs), emptypanels.New()
+		c.traces.Config = cfg.Events
+		c.sharedIDs.includeTest = cfg.KPIs.IncludeTest
+		c.explainEach = *explainEach
+		if *explainEach || *live {
+			c.explainer = explain.New(cfg.KPIs)
+			c.seen = emptypanels.New()
 		}
 		err = cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
 			return c.run(w, flags.Format(std.Warn), func() error {
@@ -147,7 +152,8 @@ type checker struct {
 // run calls check, and writes its findings and the summary to w. JSON output is a complete document even if the check fails.
 func (c *checker) run(w io.Writer, format string, check func() error) error {
 	if format == "json" {
-		c.out, c.json = io.Discard, &checkJSON{}
+		c.out = io.Discard
+		c.json = &checkJSON{}
 		err := check()
 		return errors.Join(err, c.json.write(w, c.summaryJSON(err)))
 	}
@@ -179,10 +185,12 @@ func (c *checker) checkEvents(in io.Reader) error {
 	line, onLine := 0, 0
 	return eventfile.Read(in, func(m eventfile.Message) error {
 		if m.Line != line {
-			line, onLine = m.Line, 0
+			line = m.Line
+			onLine = 0
 		}
 		where := position{Line: m.Line}
-		if onLine++; onLine > 1 && (c.explainEach || c.json != nil) { // A JSON array can have all its events on one line.
+		onLine++
+		if onLine > 1 && (c.explainEach || c.json != nil) { // A JSON array can have all its events on one line.
 			where.OnLine = onLine
 		}
 		c.checkMessage(where, m)
@@ -289,7 +297,8 @@ func (c *checker) printFinding(where position, f lint.Finding) {
 		return
 	}
 	pattern := variableParts.ReplaceAllString(f.String(), "…")
-	if c.patternCounts[pattern]++; c.patternCounts[pattern] <= maxListed {
+	c.patternCounts[pattern]++
+	if c.patternCounts[pattern] <= maxListed {
 		c.printLine("%s: %s", where, f)
 	} else if c.patternCounts[pattern] == maxListed+1 {
 		c.truncated = append(c.truncated, pattern)

@@ -48,7 +48,8 @@ func (f *eventFilter) mayMatch(m eventfile.Message) bool {
 			}
 		}
 	} else if json.Unmarshal(m.Payload, &loose) != nil {
-		loose.Time, loose.Data = nil, nil
+		loose.Time = nil
+		loose.Data = nil
 	}
 	var data names
 	if json.Unmarshal(loose.Data, &data) != nil {

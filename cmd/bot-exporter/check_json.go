@@ -100,7 +100,8 @@ func (j *checkJSON) add(list *spool.Buffer, v any) {
 func (j *checkJSON) addFinding(at position, f lint.Finding) {
 	item := findingJSON{position: at, Level: "hint", Field: f.Field, Text: strings.TrimSpace(f.Field + " " + f.Text)}
 	if f.Reason != 0 {
-		item.Level, item.Reason = "rejected", f.Reason.String()
+		item.Level = "rejected"
+		item.Reason = f.Reason.String()
 	}
 	j.add(&j.findings, item)
 }
@@ -138,7 +139,8 @@ func (j *checkJSON) write(w io.Writer, summary summaryJSON) error {
 		separator, end := "\n    ", "]"
 		errs = append(errs, list.items.Each(func(item []byte) error {
 			_, _ = out.WriteString(separator)
-			separator, end = ",\n    ", "\n  ]"
+			separator = ",\n    "
+			end = "\n  ]"
 			_, err := out.Write(item)
 			return err
 		}), list.items.Close())

@@ -69,7 +69,8 @@ func (c *checker) checkSpan(at position, f traces.Explanation) {
 	}
 	c.printSpan(at, f)
 	if f.Rejected {
-		c.events, c.rejected = c.events+1, c.rejected+1
+		c.events++
+		c.rejected++
 	}
 	for _, payload := range f.Events {
 		c.checkMessage(at, eventfile.Message{Payload: payload})

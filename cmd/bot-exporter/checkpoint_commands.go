@@ -181,7 +181,8 @@ func eachCheckpoint(path string, f func(storage.Info)) (int, error) {
 		return 1, err
 	case stat.IsDir():
 		dir := cli.CheckpointDir(path)
-		if files, err = storage.List(dir); errors.Is(err, fs.ErrNotExist) {
+		files, err = storage.List(dir)
+		if errors.Is(err, fs.ErrNotExist) {
 			return 1, fmt.Errorf("no checkpoints found in %s: %s does not exist; specify the exporter's data directory (its "+
 				"--storage.path) or a checkpoint file", path, dir)
 		}

@@ -88,9 +88,11 @@ func explainRequestError(address string, timeout time.Duration, err error) error
 	var op *net.OpError
 	switch {
 	case errors.Is(err, context.DeadlineExceeded):
-		err, remedy = fmt.Errorf("no response within %s", timeout), "check the address and any firewall, or increase --timeout"
+		err = fmt.Errorf("no response within %s", timeout)
+		remedy = "check the address and any firewall, or increase --timeout"
 	case errors.As(err, &op) && op.Op == "dial":
-		err, remedy = op.Err, "check that the exporter is running, or pass its address as an argument"
+		err = op.Err
+		remedy = "check that the exporter is running, or pass its address as an argument"
 	}
 	return fmt.Errorf("failed to reach the exporter at %s: %w; %s", httpclient.StripCredentials(address), err, remedy)
 }

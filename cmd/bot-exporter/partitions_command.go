@@ -28,7 +28,9 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 		"command only prints the configuration that you need for NATS, Prometheus and Helm. Use --create to create the streams, "+
 		"and --check to verify a running NATS cluster. See deploy/docs/how-to/scaling.md for the full procedure.\n\n"+
 		"Exits with 1 if --check finds an error.")
-	settings, broker, prefix := &cli.SettingFlags{File: cli.AddConfigFlag(cmd)}, cli.AddNATSFlags(cmd), cli.AddPartitionPrefixFlag(cmd)
+	settings := &cli.SettingFlags{File: cli.AddConfigFlag(cmd)}
+	broker := cli.AddNATSFlags(cmd)
+	prefix := cli.AddPartitionPrefixFlag(cmd)
 	count := cmd.Flag("count", "Number of partitions.").PlaceHolder("NUMBER").Required().Int()
 	replicas := cmd.Flag("replicas", "Number of NATS servers that store a copy of each stream: 1 to 5, or auto. With auto, --create "+
 		"uses 3 in a cluster of three or more servers, and 1 otherwise. The printed configuration always uses 3 for auto.").
@@ -45,10 +47,12 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil && cli.Inherited("BOT_EXPORTER_CONFIG_FILE", *settings.File) {
 			std.Warn(fmt.Sprintf("ignoring BOT_EXPORTER_CONFIG_FILE and using the default events.max_bytes: %s; correct the file or unset "+
 				"the variable", err))
-			cfg, err = config.Defaults(), nil
+			cfg = config.Defaults()
+			err = nil
 		}
 		source, natsErr := broker.SourceOptions()
-		switch err = errors.Join(err, natsErr); {
+		err = errors.Join(err, natsErr)
+		switch {
 		case err != nil:
 			return 2, err
 		case *count < 1:
@@ -198,7 +202,8 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 	}
 	var ticks, all, shop []string
 	for _, s := range p.Published {
-		all, shop = append(all, strconv.Quote(s)), append(shop, strconv.Quote(strings.TrimSuffix(s, ">")+"shop.>"))
+		all = append(all, strconv.Quote(s))
+		shop = append(shop, strconv.Quote(strings.TrimSuffix(s, ">")+"shop.>"))
 	}
 	data.Bots = strings.Join(append(all, strconv.Quote(p.Prefix+".>")), ", ")
 	data.Shop = strings.Join(append(shop, strconv.Quote(p.Prefix+".*.shop.>")), ", ")
@@ -208,7 +213,8 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 		if s.Replicas == 0 {
 			s.Replicas = 3
 		}
-		data.Streams, data.Numbers = append(data.Streams, indentedJSON(s.Config())), append(data.Numbers, i)
+		data.Streams = append(data.Streams, indentedJSON(s.Config()))
+		data.Numbers = append(data.Numbers, i)
 	}
 	data.Publish = append(data.Publish, ticks...)
 	for i, section := range configSections {

@@ -22,7 +22,8 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 		"This command simulates two bots, one for a shop and one for a bank. It publishes their events to the stream specified by "+
 		"--nats.stream, using the first pattern in --nats.subjects. To publish to partitions, set --nats.subjects=bot.events.*.*.* "+
 		"instead.")
-	logs, broker := cli.AddLogFlags(cmd, "info"), cli.AddNATSFlags(cmd)
+	logs := cli.AddLogFlags(cmd, "info")
+	broker := cli.AddNATSFlags(cmd)
 	output := cmd.Flag("output", "Where to send the events. nats publishes them at the simulated pace. - prints them to standard "+
 		"output, one per line, each with the time at which NATS would have stored it.").
 		Default("nats").Enum("nats", "-")
@@ -51,7 +52,8 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 	behavior := addBehaviorFlags(cmd)
 	cmd.Flag("incident", simulate.IncidentHelp).PlaceHolder("KIND@START/LENGTH").SetValue((*simulate.Incidents)(&sim.Incidents))
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		sim.Start, sim.NoAI = time.Now().Add(-time.Minute), !*ai
+		sim.Start = time.Now().Add(-time.Minute)
+		sim.NoAI = !*ai
 		if *start != "" {
 			var err error
 			if sim.Start, err = time.Parse(time.RFC3339, *start); err != nil {

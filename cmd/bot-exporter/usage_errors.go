@@ -81,7 +81,8 @@ func (u usage) explain(err error) string {
 		if !ok || f.Value.Set(s.value) == nil {
 			continue
 		}
-		requirement, number := enumError.ReplaceAllString(err.Error(), "expected one of $1"), (*strconv.NumError)(nil)
+		requirement := enumError.ReplaceAllString(err.Error(), "expected one of $1")
+		var number *strconv.NumError
 		switch {
 		case f.IsBoolFlag():
 			requirement = "expected true or false"

@@ -57,12 +57,14 @@ func (f *stateFlags) dir() string { return cli.CheckpointDir(*f.storage) }
 func (f *stateFlags) withStore(ctx context.Context, std cli.Stdio,
 	do func(cfg config.Config, store *storage.Store, begin func() error) error) error {
 	var decided sync.Once
-	begun, done := false, make(chan error, 1)
+	begun := false
+	done := make(chan error, 1)
 	stopped := func() error { return fmt.Errorf("%w: nothing was changed", context.Cause(ctx)) }
 	go func() {
 		done <- f.open(std, func(cfg config.Config, store *storage.Store) error {
 			return do(cfg, store, func() error {
-				if decided.Do(func() { begun = true }); !begun {
+				decided.Do(func() { begun = true })
+				if !begun {
 					return stopped()
 				}
 				return nil
@@ -73,7 +75,8 @@ func (f *stateFlags) withStore(ctx context.Context, std cli.Stdio,
 	case err := <-done:
 		return err
 	case <-ctx.Done():
-		if decided.Do(func() {}); !begun {
+		decided.Do(func() {})
+		if !begun {
 			return stopped()
 		}
 		return <-done
@@ -133,7 +136,8 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 			load := storage.StoredKey
 			path := state.dir()
 			if *state.keyFile != "" {
-				load, path = storage.LoadKey, *state.keyFile
+				load = storage.LoadKey
+				path = *state.keyFile
 			}
 			if cfg.KPIs.Session.Key, cfg.KeyID, err = load(path); err != nil {
 				return err

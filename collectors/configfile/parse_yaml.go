@@ -65,7 +65,8 @@ func Parse(text []byte) (*yaml.Node, error) {
 func checkCommasInNumbers(n *yaml.Node) error {
 	for i, item := range n.Content {
 		if n.Kind == yaml.MappingNode && n.Style&yaml.FlowStyle != 0 && i%2 == 0 && i > 0 {
-			previous, value := n.Content[i-1].Value, n.Content[i+1]
+			previous := n.Content[i-1].Value
+			value := n.Content[i+1]
 			if value.ShortTag() == "!!null" && value.Value == "" && integerPattern.MatchString(previous) &&
 				integerPattern.MatchString(item.Value[:min(1, len(item.Value))]) {
 				return fmt.Errorf("line %d: invalid number %s,%s: YAML treats the comma as a separator; "+

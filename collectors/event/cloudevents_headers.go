@@ -64,7 +64,8 @@ func (a *attributes) read(header map[string][]string) contentMode {
 	const media = "application/cloudevents"
 	switch t := strings.Trim(contentType.value, " \t"); {
 	case len(t) >= len(media) && strings.EqualFold(t[:len(media)], media):
-		if t = t[len(media):]; len(t) >= 6 && strings.EqualFold(t[:6], "-batch") {
+		t = t[len(media):]
+		if len(t) >= 6 && strings.EqualFold(t[:6], "-batch") {
 			return batchMode
 		}
 		return structuredMode

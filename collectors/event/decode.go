@@ -66,7 +66,9 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 	case isTick(header, payload):
 		return nil
 	}
-	d.raw.seen, d.raw.unknown, d.raw.slow = 0, d.raw.unknown[:0], false
+	d.raw.seen = 0
+	d.raw.unknown = d.raw.unknown[:0]
+	d.raw.slow = false
 	switch d.header.read(header) {
 	case structuredMode:
 		if !d.parse(payload, attributeNames) {
@@ -100,11 +102,14 @@ func (d *Decoder) decode(header map[string][]string, payload []byte, e *Event) *
 // parse parses payload into d.raw and reports whether it is well-formed JSON. It tries the fast
 // parser first, and then the slow parser. The scope argument is the table of known top-level keys.
 func (d *Decoder) parse(payload []byte, scope *nameTable) bool {
-	seen, unknown := d.raw.seen, len(d.raw.unknown)
+	seen := d.raw.seen
+	unknown := len(d.raw.unknown)
 	if parseFast(payload, scope, &d.raw) {
 		return true
 	}
-	d.raw.seen, d.raw.unknown, d.raw.slow = seen, d.raw.unknown[:unknown], true
+	d.raw.seen = seen
+	d.raw.unknown = d.raw.unknown[:unknown]
+	d.raw.slow = true
 	return d.slow.parse(payload, scope, &d.raw)
 }
 

@@ -13,7 +13,8 @@ import (
 // The range check uses the decimal digits directly, because a float64 would treat
 // 5.00000000000000000001 as 5.
 func parseFixedPoint(literal string, places int, limit uint64) (n uint64, exact, ok bool) {
-	mantissa, exponent := literal, 0
+	mantissa := literal
+	exponent := 0
 	if e := strings.IndexByte(literal, 'e') + strings.IndexByte(literal, 'E') + 1; e >= 0 {
 		mantissa = literal[:e]
 		exponent, _ = strconv.Atoi(literal[e+1:]) // on overflow, Atoi returns the nearest int
@@ -26,7 +27,8 @@ func parseFixedPoint(literal string, places int, limit uint64) (n uint64, exact,
 	}
 	keep := whole + exponent + places // how many leading digits go into n; the remaining digits are rounded off
 	exact = true
-	roundUp, at := false, 0
+	roundUp := false
+	at := 0
 	for i := range len(mantissa) {
 		c := mantissa[i]
 		if c == '.' {
@@ -34,7 +36,8 @@ func parseFixedPoint(literal string, places int, limit uint64) (n uint64, exact,
 		}
 		switch {
 		case at < keep:
-			if n = n*10 + uint64(c-'0'); n > limit {
+			n = n*10 + uint64(c-'0')
+			if n > limit {
 				return 0, false, false
 			}
 		case c != '0':
@@ -44,7 +47,8 @@ func parseFixedPoint(literal string, places int, limit uint64) (n uint64, exact,
 		at++
 	}
 	for ; at < keep && n > 0; at++ {
-		if n *= 10; n > limit {
+		n *= 10
+		if n > limit {
 			return 0, false, false
 		}
 	}
@@ -69,7 +73,8 @@ func appendFixedPoint(dst []byte, n uint64, places int) []byte {
 		unit *= 10
 	}
 	dst = strconv.AppendUint(dst, n/unit, 10)
-	if n %= unit; n == 0 {
+	n %= unit
+	if n == 0 {
 		return dst
 	}
 	from := len(dst)

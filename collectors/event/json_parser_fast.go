@@ -103,7 +103,8 @@ func (s *scanner) object(scope *nameTable) bool {
 
 // value reads the value of field f into r.
 func (s *scanner) value(f uint8) bool {
-	v, ok := rawValue{}, false
+	v := rawValue{}
+	ok := false
 	c := s.peek()
 	switch c {
 	case '"':
@@ -185,7 +186,8 @@ const (
 // readString reads a quoted string, eight bytes at a time. It sets maybeSpace if the string
 // contains a space or a non-ASCII byte, and so may need to be normalized.
 func (s *scanner) readString() (text string, maybeSpace, ok bool) {
-	b, from := s.b, s.i+1
+	b := s.b
+	from := s.i + 1
 	special := uint64(0) // nonzero once the string has a space (sets bit 0) or a non-ASCII byte (sets a bit of highs)
 	for i := from; ; {
 		if len(b)-i < 8 {
@@ -230,7 +232,8 @@ func (s *scanner) readStringTail(from, i int, maybeSpace bool) (string, bool, bo
 		case c < ' ' || c == '\\':
 			return "", false, false
 		case c >= utf8.RuneSelf:
-			s.nonASCII, maybeSpace = 1, true
+			s.nonASCII = 1
+			maybeSpace = true
 		case c == ' ':
 			maybeSpace = true
 		}

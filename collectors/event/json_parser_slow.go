@@ -63,7 +63,8 @@ func (p *slowParser) value(f uint8, scope *nameTable) error {
 	}
 	switch v.kind {
 	case '"':
-		v.s, v.maybeSpace = p.unquote(b), true
+		v.s = p.unquote(b)
+		v.maybeSpace = true
 	case '0':
 		v.s = p.copy(b)
 	}

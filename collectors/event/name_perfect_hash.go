@@ -60,7 +60,8 @@ func newNameTable(each func(yield func(name string, at uint8))) *nameTable {
 	}
 	each(func(name string, at uint8) {
 		s := &n.slot[hashKey(name)*n.mul>>24]
-		s.name, s.at = name, at
+		s.name = name
+		s.at = at
 	})
 	return n
 }

@@ -18,8 +18,13 @@ func ParseTime(s string) (int64, bool) {
 	if len(s) < 20 || s[4] != '-' || s[7] != '-' || s[10]|0x20 != 't' || s[13] != ':' || s[16] != ':' {
 		return 0, false
 	}
-	century, year, month, day := parseTwoDigits(s[0:2]), parseTwoDigits(s[2:4]), parseTwoDigits(s[5:7]), parseTwoDigits(s[8:10])
-	hour, minute, second := parseTwoDigits(s[11:13]), parseTwoDigits(s[14:16]), parseTwoDigits(s[17:19])
+	century := parseTwoDigits(s[0:2])
+	year := parseTwoDigits(s[2:4])
+	month := parseTwoDigits(s[5:7])
+	day := parseTwoDigits(s[8:10])
+	hour := parseTwoDigits(s[11:13])
+	minute := parseTwoDigits(s[14:16])
+	second := parseTwoDigits(s[17:19])
 	if century < 0 || year < 0 || month < 1 || month > 12 || day < 1 ||
 		hour < 0 || hour > 23 || minute < 0 || minute > 59 || second < 0 || second > 60 {
 		return 0, false
@@ -53,7 +58,8 @@ func parseFraction(s string) (nanos int64, rest string, ok bool) {
 	if s == "" || s[0] != '.' {
 		return 0, s, true
 	}
-	i, unit := 1, int64(100_000_000)
+	i := 1
+	unit := int64(100_000_000)
 	for ; i < len(s) && s[i]-'0' <= 9; i++ {
 		nanos += int64(s[i]-'0') * unit
 		unit /= 10
@@ -69,7 +75,8 @@ func parseOffset(s string) (seconds int, ok bool) {
 	if len(s) != 6 || s[0] != '+' && s[0] != '-' || s[3] != ':' {
 		return 0, false
 	}
-	h, m := parseTwoDigits(s[1:3]), parseTwoDigits(s[4:6])
+	h := parseTwoDigits(s[1:3])
+	m := parseTwoDigits(s[4:6])
 	if h < 0 || h > 23 || m < 0 || m > 59 {
 		return 0, false
 	}

@@ -106,7 +106,8 @@ func (r *rawMessage) fill(e *Event) *Reject {
 		return rej
 	}
 	if v := r.get(fBotVersion); v.kind == '"' && len(v.s) <= MaxName {
-		if e.Version = v.s; v.maybeSpace {
+		e.Version = v.s
+		if v.maybeSpace {
 			e.Version = Normalize(v.s)
 		}
 	}
@@ -163,7 +164,8 @@ func (r *rawMessage) applyField(s *step, v rawValue, e *Event) *Reject {
 	case TypeName, TypeText, TypeLenient:
 		ok = len(v.s) <= MaxName || f.Type != TypeName
 		if v.maybeSpace {
-			if v.s = Normalize(v.s); v.s == "" && s.required && ok {
+			v.s = Normalize(v.s)
+			if v.s == "" && s.required && ok {
 				return reject(MissingField, id)
 			}
 		}

@@ -87,7 +87,8 @@ func (p *Pairs) Bots() (names []string, all bool) {
 }
 
 func (p *Pairs) names(legacy []string, label func(pairInfo) string) (names []string, all bool) {
-	names, all = slices.Clone(legacy), true
+	names = slices.Clone(legacy)
+	all = true
 	for _, i := range p.list {
 		if name := label(i); name != Other {
 			names = append(names, name)
@@ -106,7 +107,8 @@ func (p *Pairs) Intern(bot, channel string, clock int64) (pair Pair, otherBot, o
 	pair, ok := p.index[[2]string{bot, channel}]
 	if !ok {
 		key := p.withinBudget([2]string{p.bots.Admit(bot), p.channels.Admit(channel)})
-		if pair, ok = p.known[key]; !ok {
+		pair, ok = p.known[key]
+		if !ok {
 			pair = p.add(pairInfo{key[0], key[1], clock})
 		}
 		if len(p.index) < maxCachedPairs {

@@ -155,7 +155,8 @@ func (d *Def) String() string { return d.Name + "{" + strings.Join(d.LabelNames(
 // combinations returns the number of series that the metric has per bot and channel. The arguments
 // are the expected number of values of each enum label, and it panics if the definition disagrees.
 func (d *Def) combinations(want ...int) int {
-	own, n := d.extraLabels(), 1
+	own := d.extraLabels()
+	n := 1
 	if len(own) != len(want) {
 		panic(fmt.Sprintf("BUG: %s has %d labels beyond bot and channel, its family has %d", d, len(own), len(want)))
 	}

@@ -79,7 +79,8 @@ func (c *FreeFormAmountVec) Load(r *codec.Reader) {
 		} else {
 			v = amount{r.Uint(), r.Uint()}
 		}
-		if c.v = append(c.v, v); v.nano >= 1e9 {
+		c.v = append(c.v, v)
+		if v.nano >= 1e9 {
 			r.Fail()
 		}
 	})

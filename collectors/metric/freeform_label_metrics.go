@@ -230,7 +230,8 @@ func (c *FreeFormCounterVec) addTo(i int, n uint64) {
 	if i == len(c.v) {
 		c.v = append(c.v, 0)
 	}
-	if c.v[i] += n; c.v[i] < n {
+	c.v[i] += n
+	if c.v[i] < n {
 		c.v[i] = math.MaxUint64 // saturate, because wrapping around would look like a counter reset
 	}
 }

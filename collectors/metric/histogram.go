@@ -121,7 +121,8 @@ func (t *histograms) merge(i int, from *histograms, k int) {
 func (t *histograms) removeValue(i int) {
 	last := (len(t.h) - 1) * t.width()
 	copy(t.classic[i*t.width():], t.classic[last:])
-	t.h, t.classic = swapRemove(t.h, i), t.classic[:last]
+	t.h = swapRemove(t.h, i)
+	t.classic = t.classic[:last]
 }
 
 // Count returns the number of observations in series i.
@@ -132,7 +133,9 @@ func (t *histograms) Read(i int, dst *HistogramValue) {
 	h := &t.h[i]
 	dst.Classic = append(dst.Classic[:0], t.classic[i*t.width():(i+1)*t.width()]...)
 	dst.Native = append(dst.Native[:0], h.native...)
-	dst.First, dst.Zero, dst.Count = h.first, h.zero, h.count
+	dst.First = h.first
+	dst.Zero = h.zero
+	dst.Count = h.count
 	dst.Sum = float64(h.whole) + float64(h.nano)/1e9
 }
 
@@ -160,7 +163,8 @@ func saveUints(w *codec.Writer, list []uint64) {
 // load restores series i from the output of save.
 func (t *histograms) load(r *codec.Reader, i int) {
 	h := &t.h[i]
-	if h.count = r.Uint(); h.count == 0 {
+	h.count = r.Uint()
+	if h.count == 0 {
 		return
 	}
 	h.zero, h.whole, h.nano, h.first = r.Uint(), r.Int(), r.Int(), int(r.Int())

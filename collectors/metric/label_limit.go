@@ -201,7 +201,8 @@ func (u lastUse) Save(w *codec.Writer) {
 }
 
 func (u lastUse) Load(r *codec.Reader) {
-	if u.limit.assumed = r.Int(); r.Len(1) != len(u.limit.slots) {
+	u.limit.assumed = r.Int()
+	if r.Len(1) != len(u.limit.slots) {
 		r.Fail()
 		return
 	}

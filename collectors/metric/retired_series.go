@@ -39,7 +39,8 @@ func followLimits[V seriesValues[V]](live, retired V, limits []*LabelLimit) {
 // moveSeries removes the series with the label value a from one family, and adds their counts to
 // the series of another family that have Other in place of a. The two families may be the same.
 func moveSeries[V seriesValues[V]](from, to V, l boundLimit, a admittedKey) {
-	source, target := from.labelIndex(), to.labelIndex()
+	source := from.labelIndex()
+	target := to.labelIndex()
 	for _, k := range source.seriesWith(l, a) {
 		key := source.keys[k]
 		for _, i := range l.positions {

@@ -22,7 +22,8 @@ func (x *seriesByValue) add(k *seriesKey, i int) {
 
 func (x *seriesByValue) delete(k *seriesKey, i int) {
 	a := x.limit.key(k, x.limit.positions)
-	if delete(x.series[a], i); len(x.series[a]) == 0 {
+	delete(x.series[a], i)
+	if len(x.series[a]) == 0 {
 		delete(x.series, a)
 	}
 }

@@ -31,7 +31,8 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 		c = t.chats.Edit(i)
 		f.chat = i
 		f.Session, f.ChatSegment = c.session, t.applySegment(key, f.Segment)
-		known, previousUser = c.isKnown(), c.user
+		known = c.isKnown()
+		previousUser = c.user
 		if sender := f.Kind.Sender(); sender != 0 {
 			f.IsContinuation = c.trackMessage(sender, message)
 		}
@@ -44,7 +45,8 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	if c != nil {
 		t.update(f, i, c, key)
 		if !known && c.isKnown() {
-			f.Recontacts, f.person = t.assignPerson(i, c, f.At), c.user.Hi
+			f.Recontacts = t.assignPerson(i, c, f.At)
+			f.person = c.user.Hi
 			t.followHandled(f, c.user)
 		}
 	}
@@ -53,7 +55,8 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 		f.Cause = c.cause(f.Event.Cause)
 	case event.MessageBot:
 		if c == nil {
-			f.NewFallback, f.NewReviewable = f.Fallback, f.Reviewable
+			f.NewFallback = f.Fallback
+			f.NewReviewable = f.Reviewable
 		}
 		t.rememberMessage(f.Event, message)
 	case event.FeedbackGiven:
@@ -130,12 +133,14 @@ func (t *State) close(f *Fact, i uint32, reason Reason, reported Outcome) {
 
 // remove deletes chat i and adds its summary to f.Closed. The chat must no longer have a timer.
 func (t *State) remove(f *Fact, i uint32, reason Reason, reported Outcome) {
-	outcome, contact := t.chats.At(i).outcome(reported), t.contactOf(i)
+	outcome := t.chats.At(i).outcome(reported)
+	contact := t.contactOf(i)
 	cameBack := t.judge(i, contact, outcome)
 	t.closeHandled(f, i, outcome, contact, cameBack)
 	segment := t.closeSegment(i)
 	closed := t.chats.end(i, reason, reported)
-	closed.CameBack, closed.Segment = cameBack, segment
+	closed.CameBack = cameBack
+	closed.Segment = segment
 	f.Closed = append(f.Closed, closed)
 }
 
@@ -164,7 +169,8 @@ func (t *State) recordUserActivity(f *Fact, c *chat, w identity) {
 	f.Seen = true
 	f.Device, f.Browser = labelText(t.devices, g.device), labelText(t.browsers, g.browser)
 	s := t.users.see(id, g, min(f.At, t.clock), asks)
-	f.NewUser, f.IsReturnVisit = s.fresh, s.returns
+	f.NewUser = s.fresh
+	f.IsReturnVisit = s.returns
 	t.reportVisits(f, id, &s, asks)
 	if s.newHour { // the person record only stores the hour, so it needs an update only when the hour changes
 		t.users.touch(w.key, s.last)

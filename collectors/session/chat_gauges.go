@@ -62,7 +62,8 @@ func (t *State) OldestRecentWait(dst []float64, now int64) []float64 {
 // (bot, channel) pair. The add callback folds each wait, in seconds, into that value. Waits that
 // exceed the given maximum duration are skipped.
 func (t *State) aggregateWaits(dst []float64, now int64, longest time.Duration, add func(sum, seconds float64) float64) []float64 {
-	first, at := len(dst), max(now, t.clock)
+	first := len(dst)
+	at := max(now, t.clock)
 	dst = append(dst, make([]float64, t.pairs.Len())...)
 	t.chats.eachWaiting(now, func(c *chat) {
 		if wait := time.Duration(at - c.handover.at); wait <= longest {

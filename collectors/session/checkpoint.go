@@ -178,7 +178,8 @@ func (t *State) loadSmall(r *codec.Reader) {
 	t.days.end = r.Int()
 	for range r.Len(3) {
 		c := dayCell{metric.Pair(r.Uint()), uint32(r.Uint())}
-		if t.days.users[c] = r.Uint(); int(c.pair) >= t.pairs.Len() {
+		t.days.users[c] = r.Uint()
+		if int(c.pair) >= t.pairs.Len() {
 			r.Fail()
 			return
 		}
@@ -243,14 +244,16 @@ func (t *State) getPerson(r *codec.Reader, p *person) {
 }
 
 func putContact(w *codec.Writer, c *contact) {
-	if w.Uint(uint64(c.nextStart)); c.nextStart == 0 {
+	w.Uint(uint64(c.nextStart))
+	if c.nextStart == 0 {
 		w.Word(c.person.Hi)
 		w.Word(c.person.Lo)
 	}
 }
 
 func getContact(r *codec.Reader, c *contact) {
-	if c.nextStart = uint32(r.Uint()); c.nextStart == 0 {
+	c.nextStart = uint32(r.Uint())
+	if c.nextStart == 0 {
 		c.person = table.Key{Hi: r.Word(), Lo: r.Word()}
 	}
 }
@@ -275,7 +278,8 @@ func (t *State) getRatedMessage(r *codec.Reader, m *ratedMessage) {
 }
 
 func getCSATRating(r *codec.Reader, v *csatRating) {
-	if v.score = event.Score(r.Uint()); v.score < 1 || v.score > 5 {
+	v.score = event.Score(r.Uint())
+	if v.score < 1 || v.score > 5 {
 		r.Fail()
 	}
 }
@@ -300,7 +304,8 @@ func putChat(w *codec.Writer, c *chat) {
 }
 
 func getChat(r *codec.Reader, c *chat) {
-	if c.session = uint32(r.Uint()); c.session == 0 {
+	c.session = uint32(r.Uint())
+	if c.session == 0 {
 		return
 	}
 	c.user = table.Key{Hi: r.Word(), Lo: r.Word()}

@@ -44,7 +44,8 @@ const (
 )
 
 func getLegacyChat(r *codec.Reader, c *legacyChat) {
-	if c.key = (table.Key{Hi: r.Word(), Lo: r.Word()}); c.key == (table.Key{}) { // unused record
+	c.key = (table.Key{Hi: r.Word(), Lo: r.Word()})
+	if c.key == (table.Key{}) { // unused record
 		return
 	}
 	c.user = table.Key{Hi: r.Word(), Lo: r.Word()}

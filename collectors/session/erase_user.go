@@ -133,7 +133,8 @@ func (t *State) Rekey(key [16]byte) {
 	t.users.known.Reset()
 	t.users.persons.Reset()
 	t.users.pastMidnight.Reset()
-	t.users.sweep, t.users.next = 0, 0
+	t.users.sweep = 0
+	t.users.next = 0
 	for i := range t.users.groups {
 		t.users.groups[i].active = newHourly(t.users.windows)
 	}

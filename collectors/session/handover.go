@@ -7,7 +7,8 @@ import "github.com/bot-exporter/bot-exporter/collectors/event"
 func (t *State) recordFirstResponse(f *Fact, c *chat, at int64) {
 	if c.has(flagTakeover) && !c.has(flagResponded) {
 		c.set(flagResponded, true)
-		f.IsFirstOperatorResponse, f.FirstResponse = true, max(0, at-c.requested)
+		f.IsFirstOperatorResponse = true
+		f.FirstResponse = max(0, at-c.requested)
 	}
 }
 
@@ -41,7 +42,8 @@ func (t *State) applyHandoverRequest(f *Fact, i uint32, c *chat) {
 	switch {
 	case c.has(flagWaiting | flagOperator):
 	case c.has(flagEarlyOperator) && c.handover.recent(t.clock) && c.handover.at >= f.At:
-		f.Accepted, f.Wait = true, c.handover.at-f.At
+		f.Accepted = true
+		f.Wait = c.handover.at - f.At
 		c.set(flagEarlyOperator, false)
 		c.set(flagOperator, true)
 		if c.has(flagOperatorWrote) {
@@ -60,7 +62,8 @@ func (t *State) applyHandoverRequest(f *Fact, i uint32, c *chat) {
 func (t *State) accept(f *Fact, i uint32, c *chat) {
 	c.set(flagEscalated, true)
 	if c.has(flagWaiting) {
-		f.Accepted, f.Wait = true, max(0, f.At-c.handover.at)
+		f.Accepted = true
+		f.Wait = max(0, f.At-c.handover.at)
 		c.set(flagOperator, true)
 		t.chats.endWait(i, c)
 		return

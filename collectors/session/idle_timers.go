@@ -60,7 +60,8 @@ func (ts *timers) add(cs *chats, i uint32, due int64) {
 }
 
 func (ts *timers) drop(cs *chats, i uint32) {
-	p, end := int(ts.pos[i]), len(ts.heap)-1
+	p := int(ts.pos[i])
+	end := len(ts.heap) - 1
 	moved := ts.heap[end]
 	ts.heap = ts.heap[:end]
 	if p < end {
@@ -89,10 +90,12 @@ func (ts *timers) up(cs *chats, p int) {
 func (ts *timers) down(cs *chats, p int) {
 	e := ts.heap[p]
 	for {
-		least, at := e, p
+		least := e
+		at := p
 		for c := 4*p + 1; c <= 4*p+4 && c < len(ts.heap); c++ {
 			if cs.before(ts.heap[c], least) {
-				least, at = ts.heap[c], c
+				least = ts.heap[c]
+				at = c
 			}
 		}
 		if at == p {
@@ -142,7 +145,8 @@ func (cs *chats) anyDue(clock int64) bool {
 // repeatedly popping the top of the heap.
 func (cs *chats) takeDue(clock int64) []entry {
 	ts := &cs.timers
-	due, candidates := ts.due[:0], ts.candidates[:0]
+	due := ts.due[:0]
+	candidates := ts.candidates[:0]
 	if cs.anyDue(clock) {
 		candidates = append(candidates, 0)
 	}

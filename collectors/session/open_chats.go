@@ -97,7 +97,9 @@ func (c *chat) set(f chatFlags, on bool) {
 // touch records activity in the chat, given its event time and the current stream time. Event times
 // can be out of order, so the activity may also move the chat's start back.
 func (c *chat) touch(at, clock int64) {
-	c.start, c.last, c.touched = min(c.start, at), max(c.last, at), clock
+	c.start = min(c.start, at)
+	c.last = max(c.last, at)
+	c.touched = clock
 }
 
 // outcome classifies the chat. The argument is the outcome that the chat.ended event reported, or 0
@@ -208,7 +210,8 @@ func (cs *chats) timedOutAt(c *chat, at int64) bool {
 func (cs *chats) open(key uint64, p metric.Pair, channel string, at, clock int64) uint32 {
 	i := cs.Add(key)
 	c := cs.Edit(i)
-	if cs.opened++; cs.opened == 0 {
+	cs.opened++
+	if cs.opened == 0 {
 		cs.opened = 1 // skip 0 after a wraparound, because 0 means "no chat"
 	}
 	*c = chat{pair: p, start: at, last: at, touched: clock, session: cs.opened, class: cs.classOf(channel)}

@@ -31,7 +31,8 @@ func (t *State) applyUserMessage(f *Fact, c *chat) {
 	}
 	f.IsQuestion = true
 	if c.has(flagEarlyAnswer) && c.answer.recent(t.clock) && c.answer.at > f.At {
-		f.IsFirstAnswer, f.Response = true, c.answer.at-f.At
+		f.IsFirstAnswer = true
+		f.Response = c.answer.at - f.At
 		// The bot's answer arrived before this question, so treat the two as if they had arrived in
 		// order. The answer starts a new reply, so only its own fallback flag counts, and not the
 		// flags of earlier bot messages.
@@ -53,7 +54,8 @@ func (t *State) applyBotMessage(f *Fact, c *chat) {
 		return
 	}
 	t.answer(f, c)
-	if c.set(flagEarlyAnswer, !f.IsFirstAnswer); !f.IsFirstAnswer {
+	c.set(flagEarlyAnswer, !f.IsFirstAnswer)
+	if !f.IsFirstAnswer {
 		c.answer = pending{f.At, t.clock}
 	}
 	if c.has(flagNewReply) {
@@ -82,7 +84,8 @@ func (c *chat) applyBotFlags(f *Fact) {
 // human agent has left the chat.
 func (t *State) answer(f *Fact, c *chat) {
 	if c.has(flagUnanswered) {
-		f.IsFirstAnswer, f.Response = true, max(0, f.At-c.unanswered)
+		f.IsFirstAnswer = true
+		f.Response = max(0, f.At-c.unanswered)
 		c.set(flagUnanswered, false)
 		if f.Kind == event.MessageBot {
 			c.set(flagOperator, false)

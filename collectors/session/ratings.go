@@ -99,7 +99,8 @@ func (t *State) rate(f *Fact, message uint64, c *chat, key uint64) {
 	before := m.agent.rating()
 	switch before {
 	case event.Unrated:
-		f.FirstRating, f.RatedAgent = true, f.Agent
+		f.FirstRating = true
+		f.RatedAgent = f.Agent
 		if agent := m.agent.agent(); f.RatedAgent.ID == "" && agent != 0 {
 			f.RatedAgent = event.Agent{ID: metric.Other, Kind: m.agent.kind()}
 			if agent != otherAgent {
@@ -137,7 +138,8 @@ func (c *chat) count(r event.Rating, by int32) {
 func (t *State) applyCSAT(f *Fact, c *chat, key uint64) {
 	r := &t.ratings
 	v := r.csat.Touch(key, t.clock, t.clock-r.window)
-	f.CSAT, f.FirstCSAT = f.Event.CSATRating(), v.score == 0
+	f.CSAT = f.Event.CSATRating()
+	f.FirstCSAT = v.score == 0
 	if !f.FirstCSAT && v.score != f.CSAT {
 		f.PreviousCSAT = v.score
 	}

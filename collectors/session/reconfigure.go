@@ -14,15 +14,21 @@ import (
 // was created with the new settings. The new settings apply from the next message on. Both states
 // must have the same (bot, channel) pairs and hash key. The old State must not be used afterwards.
 func (t *State) MigrateFrom(old *State) {
-	t.clock, t.doubted = old.clock, old.doubted
+	t.clock = old.clock
+	t.doubted = old.doubted
 	t.dedup.known = old.dedup.known
-	t.ratings.messages, t.ratings.csat = old.ratings.messages, old.ratings.csat
-	t.handled.chats, t.handled.byPerson = old.handled.chats, old.handled.byPerson
-	t.names, t.agents = old.names, old.agents
+	t.ratings.messages = old.ratings.messages
+	t.ratings.csat = old.ratings.csat
+	t.handled.chats = old.handled.chats
+	t.handled.byPerson = old.handled.byPerson
+	t.names = old.names
+	t.agents = old.agents
 	t.devices, t.browsers = old.devices.WithMax(t.cfg.MaxDevices), old.browsers.WithMax(t.cfg.MaxBrowsers)
 	t.users.adopt(&old.users, t.pairs.Len())
 	t.days.adopt(&old.days, t.clock)
-	t.ended, t.contacts, t.segments = old.ended, old.contacts, old.segments
+	t.ended = old.ended
+	t.contacts = old.contacts
+	t.segments = old.segments
 	t.chats.adopt(&old.chats, t.pairs)
 }
 
@@ -30,8 +36,12 @@ func (t *State) MigrateFrom(old *State) {
 // windows from the individual users, because a longer window may need hours that the old windows
 // had dropped.
 func (u *users) adopt(old *users, pairs int) {
-	u.persons, u.known, u.pastMidnight = old.persons, old.known, old.pastMidnight
-	u.hour, u.sweep, u.next = old.hour, old.sweep, old.next
+	u.persons = old.persons
+	u.known = old.known
+	u.pastMidnight = old.pastMidnight
+	u.hour = old.hour
+	u.sweep = old.sweep
+	u.next = old.next
 	for i := range old.groups {
 		u.groupOf(old.groups[i].groupKey)
 	}
@@ -67,7 +77,9 @@ func (u *users) uncount(v *user) {
 // adopt takes over the daily message counts from the state before a settings change. If the time
 // zone changed, the current day ends at the next midnight in the new zone.
 func (d *days) adopt(old *days, clock int64) {
-	d.sent, d.users, d.end = old.sent, old.users, old.end
+	d.sent = old.sent
+	d.users = old.users
+	d.end = old.end
 	if d.end != 0 && d.location.String() != old.location.String() {
 		d.end = EndOfDay(time.Unix(0, clock).In(d.location)).UnixNano()
 	}
@@ -76,7 +88,11 @@ func (d *days) adopt(old *days, clock int64) {
 // adopt takes over the open chats from the state before a settings change, and applies the new
 // channel timeouts to them.
 func (cs *chats) adopt(old *chats, pairs *metric.Pairs) {
-	cs.Keyed, cs.opened, cs.started, cs.waiting, cs.topics = old.Keyed, old.opened, old.started, old.waiting, old.topics
+	cs.Keyed = old.Keyed
+	cs.opened = old.opened
+	cs.started = old.started
+	cs.waiting = old.waiting
+	cs.topics = old.topics
 	names := make([]string, len(old.timeouts)) // channel name for each index into old.timeouts
 	for _, channel := range slices.Sorted(maps.Keys(old.classes)) {
 		names[old.classes[channel]] = channel // if "Web" and "web" share an index, "web" sorts last and wins

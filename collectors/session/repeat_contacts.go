@@ -67,7 +67,8 @@ func (t *State) assignPerson(i uint32, c *chat, at int64) Outcome {
 	if fresh || t.users.personExpired(p) {
 		*p = person{hour: hourOf(min(at, t.clock))}
 	}
-	previous, start := p.lastChat, minuteOf(c.start)
+	previous := p.lastChat
+	start := minuteOf(c.start)
 	p.lastChat = lastChatOpen(i)
 	if previous.outcome() != 0 {
 		if t.users.isRepeatContact(previous.minute(), start) {

@@ -68,7 +68,8 @@ func (t *State) ratedSegment(f *Fact, c *chat, key uint64) string {
 // closeSegment returns the segment of open chat i, which is about to be removed, and remembers the
 // segment for late CSAT ratings.
 func (t *State) closeSegment(i uint32) string {
-	open, closed := &t.segments.open, &t.segments.closed
+	open := &t.segments.open
+	closed := &t.segments.closed
 	if open.Len() == 0 {
 		return ""
 	}
@@ -97,7 +98,8 @@ func (s *segments) expire(until int64) {
 
 // freeze takes a snapshot and returns a function that writes it.
 func (s *segments) freeze() func(*codec.Writer) {
-	open, closed := s.open.Freeze(putSegment), s.closed.Freeze(putSegment)
+	open := s.open.Freeze(putSegment)
+	closed := s.closed.Freeze(putSegment)
 	return func(w *codec.Writer) {
 		open(w)
 		closed(w)
@@ -116,7 +118,8 @@ func putSegment(w *codec.Writer, s *segment) {
 func (s *segments) load(r *codec.Reader) {
 	get := func(r *codec.Reader, s *segment) {
 		name := r.String()
-		if *s = unique.Make(name); len(name) > metric.MaxValue {
+		*s = unique.Make(name)
+		if len(name) > metric.MaxValue {
 			r.Fail()
 		}
 	}

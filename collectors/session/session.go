@@ -83,7 +83,8 @@ func (t *State) CheckClock(stored int64, e *event.Event) (effective int64, doubt
 		_, clamped := t.cfg.eventTime(e, stored)
 		doubted = clamped != Unclamped
 	}
-	if t.doubted = doubted; doubted {
+	t.doubted = doubted
+	if doubted {
 		return t.clock, true
 	}
 	return stored, false

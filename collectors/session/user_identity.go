@@ -39,13 +39,15 @@ func (t *State) identify(f *Fact, c *chat) identity {
 		w.key = t.hash.hash('u', f.Bot, f.Channel, f.User)
 	}
 	device, browser := t.reportedClient(f.Event)
-	w.device, w.browser = device, browser
+	w.device = device
+	w.browser = browser
 	if c != nil {
 		another := w.key != (table.Key{}) && w.key != c.user
 		w.key = inherit(&c.user, w.key)
 		w.device, w.browser = inherit(&c.device, device), inherit(&c.browser, browser)
 		if another { // a newly identified person inherits the chat's device and browser
-			device, browser = w.device, w.browser
+			device = w.device
+			browser = w.browser
 		}
 	}
 	named := device != 0 || browser != 0
@@ -56,12 +58,14 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	if !known || t.users.personExpired(&p) {
 		p = person{hour: hourOf(min(f.At, t.clock))}
 	}
-	w.device, w.browser = either(w.device, p.device), either(w.browser, p.browser)
+	w.device = either(w.device, p.device)
+	w.browser = either(w.browser, p.browser)
 	if newD, newB := device != 0 && p.device == 0, browser != 0 && p.browser == 0; newD || newB {
 		t.rename(f, w, newD, newB)
 	}
 	now := p
-	now.device, now.browser = either(device, p.device), either(browser, p.browser)
+	now.device = either(device, p.device)
+	now.browser = either(browser, p.browser)
 	if named && (!known || now != p) {
 		v, _ := t.users.persons.Put(w.key)
 		*v = now
@@ -93,7 +97,8 @@ func inherit[T comparable](kept *T, given T) T {
 // value. If there is no such record, it does nothing, and the reported value does not use up the
 // label's limit.
 func (t *State) rename(f *Fact, w identity, device, browser bool) {
-	p, old := f.Pair, w
+	p := f.Pair
+	old := w
 	if device {
 		old.device = 0
 	}

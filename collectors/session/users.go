@@ -161,12 +161,14 @@ func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s sighting) 
 	}
 	s = sighting{fresh: fresh, newHour: fresh, minute: minute, before: *v}
 	if fresh {
-		v.last, v.first = minute, packedHour(hour)
+		v.last = minute
+		v.first = packedHour(hour)
 		v.setGroup(u.groupOf(g))
 		u.groups[v.group()].active.add(hour, u)
 		c.fresh.add(hour, u)
 	} else if minute > v.last {
-		if s.returns = minute-v.last >= u.gap; s.returns {
+		s.returns = minute-v.last >= u.gap
+		if s.returns {
 			u.move(&c.returned, &v.returned, hour)
 		}
 		if before := v.hour(); before != hour {

@@ -95,7 +95,8 @@ func (t *State) reportVisits(f *Fact, id table.Key, s *sighting, asks bool) {
 	today := t.dateOf(s.minute)
 	add := func(v Visit) {
 		if v.Previous < today {
-			v.Date, v.Users = today, 1
+			v.Date = today
+			v.Users = 1
 			f.Visits = append(f.Visits, v)
 		}
 	}
@@ -147,10 +148,12 @@ func (t *State) reportRenamedUser(f *Fact, lastSeen uint32, from, to client) {
 	add := func(c client, users int) {
 		v := Visit{Cohort: CohortActive, Device: labelText(t.devices, c.device), Browser: labelText(t.browsers, c.browser), Date: today}
 		// The two visits cancel each other out in a run of days that starts after the last visit.
-		v.Previous, v.Users = Never, users
+		v.Previous = Never
+		v.Users = users
 		f.Visits = append(f.Visits, v)
 		if before < today {
-			v.Previous, v.Users = before, -users
+			v.Previous = before
+			v.Users = -users
 			f.Visits = append(f.Visits, v)
 		}
 	}

@@ -26,10 +26,12 @@ var (
 func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 	const step Window = "5m" // an alert that resolves and fires again within one step is counted once
 	s = Scope{Target: s.Target}
-	firing, weight := s.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+"), Number(300)
+	firing := s.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+")
+	weight := Number(300)
 	fired := firing.Now().Max(alertName, metric.Bot)
 	if countStarts {
-		fired, weight = fired.Unless(firing.Ago(step).Now().Max(alertName, metric.Bot)), Number(1)
+		fired = fired.Unless(firing.Ago(step).Now().Max(alertName, metric.Bot))
+		weight = Number(1)
 	}
 	rules := Number(0).Mul(s.Of(rulesEvaluated).EachOver("last_over_time", For(length)).Aggregate("count"))
 	return weight.Mul(fired.Over("count_over_time", For(length), step)).Or(rules).PromQL()

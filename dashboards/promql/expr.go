@@ -83,7 +83,8 @@ func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 	}
 	names := make([]string, len(by))
 	for i, l := range by {
-		if names[i] = l.Name; !slices.Contains(e.labels, l.Name) {
+		names[i] = l.Name
+		if !slices.Contains(e.labels, l.Name) {
 			return fail("%s by: unknown label %q; available labels are %v", op, l.Name, e.labels)
 		}
 	}
@@ -145,7 +146,8 @@ func (e Expr) Without(op string, labels ...metric.Label) Expr {
 }
 
 func (e Expr) wrap(before, after string) Expr {
-	e.text, e.prec = before+e.text+after, precAtom
+	e.text = before + e.text + after
+	e.prec = precAtom
 	return e
 }
 
@@ -285,14 +287,16 @@ func binary(a Expr, op string, b Expr, prec precedence) Expr {
 	}
 	e := join(a, op, b, prec)
 	if a.scalar {
-		e.labels, e.scalar = b.labels, b.scalar
+		e.labels = b.labels
+		e.scalar = b.scalar
 	}
 	return e
 }
 
 // join writes a binary expression. It puts long operands on separate lines.
 func join(a Expr, op string, b Expr, prec precedence) Expr {
-	left, right := a.operand(prec, false), b.operand(prec, true)
+	left := a.operand(prec, false)
+	right := b.operand(prec, true)
 	space := " "
 	if !a.scalar && !b.scalar && len(left+right) > 100 {
 		space = "\n"

@@ -159,7 +159,8 @@ func (s Scope) Buckets(k collectors.KPI) Selector {
 // Report returns a query for a KPI over the period of the given length that ends at the evaluation
 // time. The users argument is the rolling window for unique users.
 func (s Scope) Report(k collectors.KPI, length time.Duration, users string, by ...metric.Label) (string, error) {
-	s.UserWindow, s.Historical = users, true
+	s.UserWindow = users
+	s.Historical = true
 	return s.KPI(k, For(length), "", by...).PromQL()
 }
 

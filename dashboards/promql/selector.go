@@ -84,7 +84,8 @@ func Matchers(text string) (string, error) {
 
 // ParseMatchers is like [Matchers], but returns the parsed matchers.
 func ParseMatchers(text string) ([]*labels.Matcher, error) {
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return nil, nil
 	}
 	if !strings.HasPrefix(text, "{") {

@@ -17,7 +17,8 @@ func (s Scope) SampleSize(k collectors.KPI, w, ago Window, by ...metric.Label) E
 	// A report on any channel shows that the bot's code sends the signal, so the variables do not apply.
 	signal := s.withoutVariables().Series(k.Numerator.Series[0])
 	if ago != "" {
-		all, signal = all.Ago(ago), signal.Ago(ago)
+		all = all.Ago(ago)
+		signal = signal.Ago(ago)
 	}
 	reporting := signal.EachOver("last_over_time", w).Where(">", 0)
 	return all.Increase(w).And(reporting, metric.Bot).Sum(by...)

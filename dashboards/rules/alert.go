@@ -88,7 +88,8 @@ func (sel selection) addAlert(a Alert) {
 	if a.Settings == nil {
 		a.Settings = sel.settings
 	}
-	if a.Key, a.Name, a.Common = sel.spec.key, cmp.Or(sel.spec.name, sel.spec.key), a.Settings.common(); a.Disabled {
+	a.Key, a.Name, a.Common = sel.spec.key, cmp.Or(sel.spec.name, sel.spec.key), a.Settings.common()
+	if a.Disabled {
 		return
 	}
 	if a.pending != nil {
@@ -105,7 +106,8 @@ func (sel selection) addAlert(a Alert) {
 	maps.DeleteFunc(a.Labels, func(_, value string) bool { return value == "" })
 	by := perJob
 	if slices.Contains(a.Expr.Labels(), metric.Bot.Name) {
-		a.KeepFiring, by = max(a.KeepFiring, sel.cfg.KeepFiring), perBot
+		a.KeepFiring = max(a.KeepFiring, sel.cfg.KeepFiring)
+		by = perBot
 	}
 	if a.Dashboard == nil {
 		a.Dashboard = by
@@ -125,9 +127,11 @@ func (sel selection) addAlert(a Alert) {
 // withoutOverridden removes the series of the bots and channels that other rules cover.
 func (sel selection) withoutOverridden(e promql.Expr) promql.Expr {
 	for _, o := range sel.except {
-		overridden, on := promql.Number(1).Func("vector"), []metric.Label{}
+		overridden := promql.Number(1).Func("vector")
+		on := []metric.Label{}
 		for _, l := range o.labels() {
-			overridden, on = overridden.WithLabel(l.Label, l.value), append(on, l.Label)
+			overridden = overridden.WithLabel(l.Label, l.value)
+			on = append(on, l.Label)
 		}
 		e = e.Unless(overridden, on...)
 	}
@@ -170,7 +174,9 @@ func (sel selection) recordLimit(k collectors.KPI, at, quantile, minCount float6
 	switch {
 	case at <= 0:
 	case sel.override == "":
-		l.At, l.Quantile, l.MinCount = at, quantile, minCount
+		l.At = at
+		l.Quantile = quantile
+		l.MinCount = minCount
 	case at != l.At:
 		l.Overrides = append(l.Overrides, OverriddenLimit{Name: sel.override, Matchers: sel.scope.BotChannel, At: at})
 	}

@@ -218,7 +218,8 @@ var settingPlaceholder = regexp.MustCompile(`\{([a-z_]+)(?::([a-z]+))?\}`)
 // expandSettings replaces the setting placeholders in an alert text.
 func expandSettings(text string, s settings) string {
 	return settingPlaceholder.ReplaceAllStringFunc(text, func(match string) string {
-		m, v := settingPlaceholder.FindStringSubmatch(match), reflect.ValueOf(s)
+		m := settingPlaceholder.FindStringSubmatch(match)
+		v := reflect.ValueOf(s)
 		for _, f := range reflect.VisibleFields(v.Type()) {
 			if f.Tag.Get("yaml") != m[1] {
 				continue

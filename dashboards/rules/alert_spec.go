@@ -39,7 +39,8 @@ func alert[S settings](key string, defaults S, form func(selection, S)) alertSpe
 // added if the condition is empty.
 func singleRule[S settings](key string, defaults S, fires func(selection, S) promql.Expr, texts Alert) alertSpec {
 	return alert(key, defaults, func(sel selection, s S) {
-		if texts.Expr = fires(sel, s); len(texts.Expr.Defs()) > 0 {
+		texts.Expr = fires(sel, s)
+		if len(texts.Expr.Defs()) > 0 {
 			sel.addAlert(texts)
 		}
 	})

@@ -33,7 +33,8 @@ func (c cause) annotation(s promql.Scope, w Duration) string {
 // printfScope returns a scope for a query that an annotation template uses as a backquoted printf
 // format. The format's arguments are the values of the given labels.
 func printfScope(s promql.Scope, args ...metric.Label) promql.Scope {
-	s.Target, s.BotChannel = slices.Clone(s.Target), nil
+	s.Target = slices.Clone(s.Target)
+	s.BotChannel = nil
 	for i, matchers := range s.Target {
 		s.Target[i] = strings.NewReplacer("%", "%%", "`", `\x60`).Replace(matchers)
 	}

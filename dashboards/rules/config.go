@@ -127,7 +127,8 @@ func (c *Config) UnmarshalYAML(decode func(any) error) error {
 		if err := o.decode((*plain)(o)); err != nil {
 			return err
 		}
-		o.Bot, o.Channel = NormalName(o.Bot), NormalName(o.Channel)
+		o.Bot = NormalName(o.Bot)
+		o.Channel = NormalName(o.Channel)
 	}
 	return nil
 }
@@ -167,7 +168,8 @@ func (c Config) Deprecated() []string {
 // Deprecated lists the deprecated settings that a user has changed. It compares two structs of the
 // same type, and reports the differing fields that have a "deprecated" tag.
 func Deprecated(prefix string, settings, defaults any) (list []string) {
-	current, initial := reflect.ValueOf(settings), reflect.ValueOf(defaults)
+	current := reflect.ValueOf(settings)
+	initial := reflect.ValueOf(defaults)
 	for i := range current.NumField() {
 		f := current.Type().Field(i)
 		if since := f.Tag.Get("deprecated"); since != "" && !reflect.DeepEqual(current.Field(i).Interface(), initial.Field(i).Interface()) {

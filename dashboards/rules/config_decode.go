@@ -28,7 +28,8 @@ func Decode(text string, to any, w *Warnings) error {
 	if parseErr != nil {
 		// Stay compatible with files that early releases accepted. Those releases read only the
 		// first YAML document, and lacked the checks of configfile.Parse.
-		if file = new(yaml.Node); yaml.Unmarshal([]byte(text), file) != nil {
+		file = new(yaml.Node)
+		if yaml.Unmarshal([]byte(text), file) != nil {
 			return parseErr
 		}
 	}
@@ -105,7 +106,8 @@ func checkThousandsSeparators(file *yaml.Node, w *Warnings) (err error) {
 		if !dottedThousands.MatchString(n.Value) {
 			return false
 		}
-		whole, decimal := strings.ReplaceAll(n.Value, ".", ""), strings.TrimRight(strings.TrimRight(n.Value, "0"), ".")
+		whole := strings.ReplaceAll(n.Value, ".", "")
+		decimal := strings.TrimRight(strings.TrimRight(n.Value, "0"), ".")
 		switch {
 		case moneySetting.MatchString(path):
 			err = fmt.Errorf("line %d: %s: ambiguous amount %s; write either %s or %s", n.Line, path, n.Value, whole, decimal)
@@ -177,7 +179,10 @@ func explainYAMLError(text string, file *yaml.Node, settings reflect.Type) strin
 	if m == nil {
 		return text
 	}
-	line, tag, value, to := m[1], m[2], m[3], m[4]
+	line := m[1]
+	tag := m[2]
+	value := m[3]
+	to := m[4]
 	expected := "a mapping of settings, such as {above: 0.3}"
 	switch {
 	case to == "duration":
@@ -201,7 +206,8 @@ func explainYAMLError(text string, file *yaml.Node, settings reflect.Type) strin
 	walkYAML(file, "", func(path string, n *yaml.Node) bool {
 		found := fmt.Sprint(n.Line) == line && strings.HasPrefix(n.Value, value) && (tag == "" || n.ShortTag() == tag)
 		if found {
-			name, value = path, n.Value
+			name = path
+			value = n.Value
 		}
 		// A block mapping starts on the line of its first key, so the invalid value may be nested in it.
 		return found && (n.Kind != yaml.MappingNode || !startsWithMapping(n))
@@ -249,7 +255,8 @@ func suggestSetting(line, name string, n *yaml.Node, t reflect.Type) string {
 				}
 				continue
 			}
-			if itemType = fields[n.Content[i-1].Value]; itemType == nil {
+			itemType = fields[n.Content[i-1].Value]
+			if itemType == nil {
 				continue
 			}
 		}

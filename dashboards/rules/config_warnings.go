@@ -54,7 +54,8 @@ func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
 		spend.Factor = 1 // a factor of 0 validly means "fixed limit", so avoid the range warning
 		s = spend
 	}
-	v, parent := reflect.ValueOf(s), reflect.ValueOf(inherited)
+	v := reflect.ValueOf(s)
+	parent := reflect.ValueOf(inherited)
 	for _, f := range reflect.VisibleFields(v.Type()) {
 		if f.Type.Kind() != reflect.Float64 || f.Tag.Get("deprecated") != "" {
 			continue

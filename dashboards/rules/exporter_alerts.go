@@ -201,7 +201,8 @@ func exporterAlerts() []alertSpec {
 		// keeps its last 16 hashes exposed.
 		singleRule("BotReplicasDiverged", Common{Severity: warning}, func(sel selection, s Common) promql.Expr {
 			slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
-			digests, sequences := sel.scope.Of(self.Digest).Each(), sel.scope.Of(self.DigestSequence).Each()
+			digests := sel.scope.Of(self.Digest).Each()
+			sequences := sel.scope.Of(self.DigestSequence).Each()
 			differ := digests.Aggregate("stddev", slot...).Where(">", 0)
 			same := sequences.Aggregate("stddev", slot...).Where("==", 0)
 			return sequences.Max(slot...).And(differ).And(same).Min(slot[:2]...)
@@ -236,7 +237,9 @@ func exporterAlerts() []alertSpec {
 			}
 			sel.addAlert(a)
 			s.For = 0 // fire at once: unlike a measured clock offset, a stalled clock cannot be a false reading
-			a.Suffix, a.Settings, a.Labels = "stalled", s, map[string]string{"state": "stalled"}
+			a.Suffix = "stalled"
+			a.Settings = s
+			a.Labels = map[string]string{"state": "stalled"}
 			a.Expr = sel.last(self.StalledUntil).Compare(">", promql.Time().Add(promql.Number(s.Above.seconds())))
 			a.Summary = "Exporter " + instanceText + ": no chats will close until {{ $value | humanizeTimestamp }}, because " +
 				"the NATS server's clock was ahead."

@@ -43,7 +43,8 @@ type builder struct {
 
 func newBuilder(cfg Config) *builder {
 	given := cfg
-	cfg.Alerts, cfg.Overrides = cfg.Alerts.resolveSensitivity().propagateDisabled(), slices.Clone(cfg.Overrides)
+	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled()
+	cfg.Overrides = slices.Clone(cfg.Overrides)
 	for i := range cfg.Overrides {
 		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled()
 	}
@@ -51,7 +52,8 @@ func newBuilder(cfg Config) *builder {
 	if s := strings.TrimSpace(cfg.Selector); s != "" {
 		b.scope.Target = []string{s}
 	}
-	b.scope.Replicas, b.scope.Anchored = cfg.ReplicaLabels(), cfg.Anchored
+	b.scope.Replicas = cfg.ReplicaLabels()
+	b.scope.Anchored = cfg.Anchored
 	return b
 }
 

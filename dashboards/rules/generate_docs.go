@@ -103,7 +103,8 @@ func addDocComments(n *yaml.Node, t reflect.Type) error {
 				v.Style = yaml.FlowStyle
 			}
 		case f.Type.Kind() == reflect.Map && f.Tag.Get("doc") != "":
-			v.LineComment, v.Style = f.Tag.Get("doc"), yaml.FlowStyle
+			v.LineComment = f.Tag.Get("doc")
+			v.Style = yaml.FlowStyle
 		case f.Type.Kind() == reflect.Struct:
 			if err := addDocComments(v, f.Type); err != nil {
 				return err

@@ -65,7 +65,8 @@ type timeRange struct {
 const expressionDatasource = "__expr__" // Grafana's built-in data source for expressions
 
 func grafanaProvisioning(cfg Config, alerts []*Alert) provisioning {
-	p, taken := provisioning{APIVersion: 1}, map[string]bool{}
+	p := provisioning{APIVersion: 1}
+	taken := map[string]bool{}
 	for _, m := range modules(alerts) {
 		g := grafanaGroup{OrgID: 1, Name: "bot-" + m, Folder: cfg.Folder, Interval: interval}
 		for _, a := range alerts {

@@ -74,7 +74,8 @@ func (sel selection) addIncidentRule(i incident) {
 	itself := allRules(sel.scope).Is(alertWindow, incidentWindow).Each()
 
 	// The templates find a window that fires, and then query the value in that window.
-	scope, labels := printfScope(sel.scope, i.by...), labelArguments(i.by)
+	scope := printfScope(sel.scope, i.by...)
+	labels := labelArguments(i.by)
 	value := "{{ . | first | value | " + i.format + " }}"
 	window := promql.Window(fmt.Sprintf("%%[%d]s", len(i.by)+1))
 	withWindow := withQuery(firing(scope), labels) + `{{ $window := . | first | label "window" }}`

@@ -33,7 +33,8 @@ func CheckCurrency(code string) error {
 
 // coversSameCost reports whether two budgets differ at most in their amounts.
 func (b Budget) coversSameCost(o Budget) bool {
-	b.Amount, b.Currency = o.Amount, cmp.Or(b.Currency, event.DefaultCurrency)
+	b.Amount = o.Amount
+	b.Currency = cmp.Or(b.Currency, event.DefaultCurrency)
 	o.Currency = cmp.Or(o.Currency, event.DefaultCurrency)
 	return b == o
 }
@@ -178,7 +179,8 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 	return alert(key, defaults, func(sel selection, _ Common) {
 		for _, b := range sel.cfg.Budgets {
 			s := sel.spending(b)
-			name, subject := s.name(), "bot {{ $labels.bot }}"
+			name := s.name()
+			subject := "bot {{ $labels.bot }}"
 			if b.Bot == "" {
 				subject = "{{ $labels.budget }}"
 			}
@@ -191,7 +193,9 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 					a.Expr = a.Expr.WithLabel(BudgetName, b.subject())
 				}
 				a.Summary, a.Description, a.Cause = placeholders.Replace(a.Summary), placeholders.Replace(a.Description), cmp.Or(a.Cause, s.details())
-				a.Suffix, a.Labels, a.Dashboard = " "+name, map[string]string{BudgetName.Name: name}, s.by[:len(s.by)-1]
+				a.Suffix = " " + name
+				a.Labels = map[string]string{BudgetName.Name: name}
+				a.Dashboard = s.by[:len(s.by)-1]
 				sel.addAlert(*a)
 			}
 		}
@@ -204,7 +208,8 @@ func (sel selection) spending(b Budget) spending {
 	s := spending{sel, b, collectors.Cost.Numerator.Is(collectors.Currency.Name, b.Currency), []metric.Label{collectors.Currency}}
 	match, _ := promql.Matchers(b.Match) // validate has already checked the syntax
 	if b.Bot != "" {
-		match, s.by = fmt.Sprintf("%s=%q", metric.Bot.Name, b.Bot), []metric.Label{metric.Bot, collectors.Currency}
+		match = fmt.Sprintf("%s=%q", metric.Bot.Name, b.Bot)
+		s.by = []metric.Label{metric.Bot, collectors.Currency}
 	}
 	if match != "" {
 		s.scope.BotChannel = append(slices.Clone(s.scope.BotChannel), match)

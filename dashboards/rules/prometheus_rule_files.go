@@ -43,8 +43,8 @@ const (
 // recordingGroups returns a module's recording rules, in one group for short windows and a slower
 // group for long windows.
 func recordingGroups(module string, records []Record) []group {
-	fast, slow := group{Name: "bot-" + module + ".rules", Interval: interval},
-		group{Name: "bot-" + module + ".rules.slow", Interval: slowInterval}
+	fast := group{Name: "bot-" + module + ".rules", Interval: interval}
+	slow := group{Name: "bot-" + module + ".rules.slow", Interval: slowInterval}
 	for _, r := range records {
 		to := &fast
 		if r.Slow {
@@ -75,7 +75,8 @@ func splitGroup(g group) (list []group) {
 			}
 		}
 		list = append(list, group{g.Name, g.Interval, g.Rules[:at]})
-		g.Name, g.Rules = fmt.Sprintf("%s.%d", name, len(list)+1), g.Rules[at:]
+		g.Name = fmt.Sprintf("%s.%d", name, len(list)+1)
+		g.Rules = g.Rules[at:]
 	}
 	return append(list, g)
 }

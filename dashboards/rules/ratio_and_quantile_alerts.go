@@ -101,7 +101,8 @@ func (a shareAlert) description(w Duration) string {
 // once recent data is back below the threshold.
 func (a shareAlert) high(sel selection, s Share) {
 	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
-	prefix, minCountOf := cmp.Or(a.prefix, botChannelPrefix), a.minCountOf
+	prefix := cmp.Or(a.prefix, botChannelPrefix)
+	minCountOf := a.minCountOf
 	if minCountOf.Series == nil {
 		minCountOf = a.kpi.Denominator
 	}

@@ -69,7 +69,8 @@ func (b *builder) ratio(windows []Duration, part, whole recordedCount, lower ...
 // get different recorded names from their metrics and label filters. If they do not, rename one and
 // call builder.ratio instead.
 func (b *builder) kpi(k collectors.KPI, lower ...Duration) {
-	part, whole := count(k.Numerator), count(k.Denominator)
+	part := count(k.Numerator)
+	whole := count(k.Denominator)
 	if k.MissingIsZero {
 		part.whole = &whole
 	}
@@ -123,7 +124,8 @@ func (b *builder) quantile(k collectors.KPI, q float64, w Duration) {
 }
 
 func (b *builder) buckets(k collectors.KPI, w Duration) string {
-	by, s := slices.Concat(perBot, []metric.Label{promql.LE}), b.scope.Buckets(k)
+	by := slices.Concat(perBot, []metric.Label{promql.LE})
+	s := b.scope.Buckets(k)
 	name := s.Def().Name + "_bucket"
 	if w > day && slices.Contains(b.cfg.Windows, hour) {
 		return b.derived(by, name, "increase", w, "sum_over_time(%s["+w.String()+":1h])", b.buckets(k, hour))
@@ -134,7 +136,8 @@ func (b *builder) buckets(k collectors.KPI, w Duration) string {
 // users adds recording rules for a subset of the unique users, such as returning users. For each
 // rolling window, they record the subset's size and its share of all users.
 func (b *builder) users(subset collectors.Count) {
-	by, part := slices.Concat(perBot, []metric.Label{collectors.Window}), count(subset)
+	by := slices.Concat(perBot, []metric.Label{collectors.Window})
+	part := count(subset)
 	module := b.module
 	b.module = "engagement"
 	active := b.record(by, collectors.UsersActive.Name, "sum", 0, b.scope.Of(collectors.UsersActive).Now().Sum(by...))
@@ -163,7 +166,8 @@ func (b *builder) derived(by []metric.Label, name, op string, w Duration, format
 }
 
 func (b *builder) add(r Record) {
-	if r.Module = b.module; !slices.ContainsFunc(b.records, func(o Record) bool { return o.Name == r.Name }) {
+	r.Module = b.module
+	if !slices.ContainsFunc(b.records, func(o Record) bool { return o.Name == r.Name }) {
 		b.records = append(b.records, r)
 	}
 }

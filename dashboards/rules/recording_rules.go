@@ -21,7 +21,8 @@ var records = []struct {
 	{"totals", (*builder).firstSeen},
 	{"handover", func(b *builder, windows []Duration) {
 		b.kpi(collectors.ChatsHandoverRate, hour, 6*hour, day)
-		wait, unanswered := count(collectors.WaitForOperator.Denominator), collectors.UnansweredRequests
+		wait := count(collectors.WaitForOperator.Denominator)
+		unanswered := collectors.UnansweredRequests
 		b.ratio(windows, count(unanswered.Numerator), count(unanswered.Denominator).as(collectors.HandoverRequests, "_takeover"), 6*hour)
 		b.increases(windows, wait)
 		b.users(collectors.UsersHandoverRate.Numerator)
@@ -53,7 +54,8 @@ var records = []struct {
 		b.users(collectors.NewUsers.Numerator)
 	}},
 	{"feedback", func(b *builder, windows []Duration) {
-		changes, labels := collectors.All(collectors.FeedbackChanges), collectors.FeedbackChanges.Labels
+		changes := collectors.All(collectors.FeedbackChanges)
+		labels := collectors.FeedbackChanges.Labels
 		for _, r := range []event.Rating{event.Negative, event.Positive} {
 			b.increases(windows, count(collectors.All(collectors.Feedback).Is(collectors.Rating.Name, r)),
 				count(changes.Is(labels[3].Name, r)).as(collectors.FeedbackChanges, "_to_"+r.String()),
@@ -65,7 +67,8 @@ var records = []struct {
 	}},
 	{"satisfaction", (*builder).satisfaction},
 	{"llm", func(b *builder, windows []Duration) {
-		calls, cost := count(collectors.AllLLMCalls.Numerator), count(collectors.Cost.Numerator, collectors.Currency)
+		calls := count(collectors.AllLLMCalls.Numerator)
+		cost := count(collectors.Cost.Numerator, collectors.Currency)
 		failed := count(collectors.FailedLLMCalls.Numerator)
 		failed.whole = &calls
 		b.ratio(append([]Duration{15 * minute}, windows...), failed, calls, 15*minute, 6*hour)
@@ -82,7 +85,8 @@ var records = []struct {
 	}},
 	{"quality", func(b *builder, windows []Duration) {
 		b.kpi(collectors.BlockedChecks, hour)
-		sum, n := count(collectors.AverageGrade.Numerator, collectors.Evaluator), count(collectors.AverageGrade.Denominator, collectors.Evaluator)
+		sum := count(collectors.AverageGrade.Numerator, collectors.Evaluator)
+		n := count(collectors.AverageGrade.Denominator, collectors.Evaluator)
 		name := collectors.EvaluationScore.Name
 		for _, w := range windows {
 			b.derived(n.by, name, "mean", w, "%s / (%s > 0)", b.increase(sum, w), b.increase(n, w))
@@ -90,7 +94,8 @@ var records = []struct {
 		b.wilsonBound(sum, n, name, "mean_upper", "+", day)
 	}},
 	{"stream", func(b *builder, windows []Duration) {
-		events, rejected := count(collectors.All(collectors.Events)), count(collectors.RejectedEvents.Numerator)
+		events := count(collectors.All(collectors.Events))
+		rejected := count(collectors.RejectedEvents.Numerator)
 		b.increases(append([]Duration{5 * minute}, windows...), events, rejected)
 		b.ratio(windows, rejected, count(collectors.RejectedEvents.Denominator).as(collectors.Events, "_judged"), hour)
 		b.quantile(collectors.DelayOfEvents, 0.9, 15*minute)
@@ -122,7 +127,8 @@ func (b *builder) satisfaction(windows []Duration) {
 		squares = append(squares,
 			v+"^2 * "+mustPromQL(b.scope.Count(collectors.AverageScore.Denominator.Is(score, v), week.window(), "", perBot...)))
 	}
-	n, mean := b.increase(votes, week), "job_bot_channel:"+name+":mean"+week.String()
+	n := b.increase(votes, week)
+	mean := "job_bot_channel:" + name + ":mean" + week.String()
 	variance := b.derived(perBot, name, "variance", week, "clamp_min((%s) / (%s > 0) - %s^2, 0)", strings.Join(squares, " + "), n, mean)
 	b.derived(perBot, name, "mean_upper", week, "%s + %v * sqrt(%s / (%s - 1 > 0))", mean, b.zScore(), variance, n)
 	b.derived(perBot, name, "mean_before2x", week, "(%[1]s offset 7d + %[1]s offset 14d) / (%[2]s offset 7d + %[2]s offset 14d > 0) or "+

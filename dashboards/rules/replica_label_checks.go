@@ -18,7 +18,8 @@ func (c *Config) checkReplicaLabels(w *Warnings) {
 	}
 	var labels []string
 	for i, entry := range c.Replicas {
-		setting, names := fmt.Sprintf("rules.replica_labels[%d]", i), labelNames(entry)
+		setting := fmt.Sprintf("rules.replica_labels[%d]", i)
+		names := labelNames(entry)
 		switch {
 		case len(names) == 0:
 			w.Add(setting, entry, "it is ignored because it is not a label name; use a name such as node")

@@ -35,7 +35,8 @@ const gradeEvidence = 3.5
 // gradeChanged adds the rule for BotEvaluationScoreDropped. It fires on a change in either direction,
 // because a high score is bad for some evaluators, such as one that detects hallucinations.
 func (sel selection) gradeChanged(s GradeChange) {
-	grade, evaluator := collectors.AverageGrade, collectors.Evaluator
+	grade := collectors.AverageGrade
+	evaluator := collectors.Evaluator
 	current := sel.ratio(grade, s.Window, 0, evaluator)
 	verb := "changed"
 	if !s.enabled() {
@@ -61,7 +62,8 @@ func (sel selection) gradeChanged(s GradeChange) {
 	}
 
 	scale := s.tolerance() * s.tolerance()
-	variance, evidence := round(s.Points*s.Points*scale), round(gradeEvidence*scale)
+	variance := round(s.Points * s.Points * scale)
+	evidence := round(gradeEvidence * scale)
 	scores := sel.count(grade.Denominator, s.Window, 0, evaluator).Where(">=", s.MinCount)
 	earlierScores := sel.count(grade.Denominator, s.Before, s.Window, evaluator).Where(">=", s.MinCount)
 	change := current.Sub(sel.count(grade.Numerator, s.Before, s.Window, evaluator).Div(earlierScores)).Func("abs")

@@ -91,7 +91,8 @@ type segmentRule struct {
 // affected chats with the contained chats instead of all chats. A failure also reduces the contained
 // chats, but a user who starts many chats does not.
 func (r segmentRule) worseThanUsual(s promql.Scope, minFactor float64) Alert {
-	w, chats := r.window.window(), containedChats(s)
+	w := r.window.window()
+	chats := containedChats(s)
 	contained := chats.Not(collectors.Segment, metric.Other).Increase(w).Sum(perSegment...).Add(promql.Number(containedPadding))
 	expected := r.baseline(s, chats, wholeDays).Func("clamp_min", segmentMinUsual).MulIgnoring(segmentOutcome, contained)
 	affected := affectedChats(s).Increase(w).Sum(perSegmentRate...)

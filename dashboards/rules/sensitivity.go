@@ -51,7 +51,8 @@ func (a Alerts) resolveSensitivity() Alerts {
 		if !ok {
 			continue
 		}
-		sensitivity, tuned := s.adaptive().Sensitivity, isTuned(a[r.key], r.defaults)
+		sensitivity := s.adaptive().Sensitivity
+		tuned := isTuned(a[r.key], r.defaults)
 		// The comparison with usual values replaces a rule that fires under the alert's name.
 		replaced := slices.IndexFunc(specs, func(other alertSpec) bool { return other.name == r.key })
 		if replaced >= 0 && a[specs[replaced].key] != specs[replaced].defaults {
@@ -73,7 +74,8 @@ func (a Alerts) resolveSensitivity() Alerts {
 
 // isTuned reports whether a threshold, minimum count or window differs from its default.
 func isTuned(s, defaults settings) bool {
-	current, initial := reflect.ValueOf(s), reflect.ValueOf(defaults)
+	current := reflect.ValueOf(s)
+	initial := reflect.ValueOf(defaults)
 	for _, f := range reflect.VisibleFields(current.Type()) {
 		_, common := reflect.TypeFor[Common]().FieldByName(f.Name)
 		if f.Anonymous || common || f.Name == "Sensitivity" || f.Tag.Get("deprecated") != "" {

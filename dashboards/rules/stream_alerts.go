@@ -49,7 +49,8 @@ func streamAlerts() []alertSpec {
 			}
 			sel.addAlert(a)
 			s.Severity = lowerSeverity(s.Severity)
-			a.Suffix, a.Settings = "few", s
+			a.Suffix = "few"
+			a.Settings = s
 			a.Expr = lost.Where(">", s.Above).Where("<=", s.Many)
 			a.Threshold = "the number of messages lost in the last {window} is above {above}, but not above {many}"
 			if s.Above < s.Many {

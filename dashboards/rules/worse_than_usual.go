@@ -73,7 +73,9 @@ const (
 
 // addUsualRule adds a rule that compares a KPI with its usual value.
 func (sel selection) addUsualRule(a Alert, w Duration) {
-	a.Window, a.Suffix, a.Labels = w.String(), " usual", map[string]string{"baseline": "usual"}
+	a.Window = w.String()
+	a.Suffix = " usual"
+	a.Labels = map[string]string{"baseline": "usual"}
 	// The threshold already allows for chance, so the rule waits only if the user asked for it.
 	if sel.settings.common().For == sel.spec.defaults.common().For {
 		a.pending = new(minute)
@@ -85,7 +87,8 @@ func (sel selection) addUsualRule(a Alert, w Duration) {
 // is no result until the history covers the whole window a week ago.
 func (sel selection) lastWeek(k collectors.KPI, u usualWindow, worst string, prior float64, per ...metric.Label) promql.Expr {
 	const samples, steps = 24, 4
-	period, step := u.period.window()+":"+(u.period/samples).window(), u.reach/steps
+	period := u.period.window() + ":" + (u.period / samples).window()
+	step := u.reach / steps
 	existed := sel.exists(k.Denominator, u.period+u.window, per...)
 	return sel.ratioWithPrior(k, period, "", prior, per...).And(existed).
 		OverAgo(worst, (u.reach + step).window(), step.window(), (week - u.reach).window())
@@ -110,7 +113,8 @@ func (sel selection) exists(c collectors.Count, ago Duration, per ...metric.Labe
 
 // rateFactor returns the factor between a usual value and its threshold, and its formula for the documentation.
 func (a Adaptive) rateFactor(factor, evidence float64, affected promql.Expr) (promql.Expr, string) {
-	factor, evidence = round(1+(factor-1)*a.tolerance()), evidence*a.tolerance()
+	factor = round(1 + (factor-1)*a.tolerance())
+	evidence *= a.tolerance()
 	return promql.Number(factor).Add(promql.Number(evidence).Div(affected)), fmt.Sprintf("(%v + %v/k)", factor, evidence)
 }
 
@@ -156,9 +160,12 @@ func (a shareAlert) highOrUnusual(sel selection, s Rate) {
 
 // unusual returns the condition of one window's rule, and its description.
 func (a shareAlert) unusual(sel selection, s Rate, u usualWindow) (promql.Expr, string) {
-	k, w := a.kpi, u.window
-	affected, all := sel.count(k.Numerator, w, 0, a.per...), sel.count(k.Denominator, w, 0, a.per...)
-	exists, note := sel.exists(k.Denominator, 0, a.per...), ""
+	k := a.kpi
+	w := u.window
+	affected := sel.count(k.Numerator, w, 0, a.per...)
+	all := sel.count(k.Denominator, w, 0, a.per...)
+	exists := sel.exists(k.Denominator, 0, a.per...)
+	note := ""
 	if w == day {
 		limit := float64(maxDailySample)
 		if a.outages {
@@ -198,7 +205,9 @@ func (sel selection) unusualCSAT(s Adaptive, meaning string) {
 	soFar := sel.ratioWithPrior(k, wholeDays, day.window(), priorScore)
 	assumed := promql.Number(priorScore).Mul(sel.exists(k.Denominator, 0))
 	for _, u := range usualWindows {
-		w, variance, evidence := u.window, round(u.scoreVariance*scale), round(u.scoreEvidence*scale)
+		w := u.window
+		variance := round(u.scoreVariance * scale)
+		evidence := round(u.scoreEvidence * scale)
 		ratings := sel.count(k.Denominator, w, 0)
 		tolerance := promql.Number(variance).Add(promql.Number(evidence).Div(ratings.Where(">=", minSample))).Func("sqrt")
 		threshold := sel.lastWeek(k, u, "min_over_time", priorScore).Or(soFar).Or(assumed).Sub(tolerance)

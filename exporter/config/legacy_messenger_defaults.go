@@ -55,7 +55,8 @@ const (
 // is true, WhatsApp becomes the only messenger, as in releases up to 0.1.0. Settings that the user
 // has set explicitly are kept.
 func (c Config) WithLegacyDefaults(legacy bool) Config {
-	if c.Legacy = legacy; !legacy {
+	c.Legacy = legacy
+	if !legacy {
 		return c
 	}
 	s := &c.KPIs.Session
@@ -104,7 +105,8 @@ func (c Config) LegacyConfig(set *collectors.Set) string {
 	if c.Legacy {
 		return ""
 	}
-	timeouts, sessions := map[string]time.Duration{}, false
+	timeouts := map[string]time.Duration{}
+	sessions := false
 	for _, f := range set.Families() {
 		if f.Def() != collectors.ChatsStarted {
 			continue

@@ -174,8 +174,10 @@ func (f durationMapField) decode(n *yaml.Node) bool {
 		if name == "" {
 			continue
 		}
-		written, names, lower, values = append(written, n.Content[i].Value), append(names, name), append(lower, strings.ToLower(name)),
-			append(values, v)
+		written = append(written, n.Content[i].Value)
+		names = append(names, name)
+		lower = append(lower, strings.ToLower(name))
+		values = append(values, v)
 	}
 	found := map[string]time.Duration{}
 	for _, list := range [][]string{written, names, lower} {

@@ -188,7 +188,8 @@ func (c *Config) Set(name, value string) error {
 }
 
 func (s setting) set(c *Config, n *yaml.Node) error {
-	f, before := s.field(c), *c
+	f := s.field(c)
+	before := *c
 	if f.decode(n) {
 		c.markExplicit(s.name, n)
 		c.collectWarnings(s, n)
@@ -203,7 +204,8 @@ func (s setting) set(c *Config, n *yaml.Node) error {
 func describeNode(n *yaml.Node) string {
 	values := make([]string, len(n.Content))
 	for i, item := range n.Content {
-		if values[i] = item.Value; item.Kind != yaml.ScalarNode {
+		values[i] = item.Value
+		if item.Kind != yaml.ScalarNode {
 			values[i] = "..."
 		}
 	}

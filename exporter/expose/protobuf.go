@@ -42,7 +42,8 @@ type protobufEncoder struct {
 func (c *Snapshot) protobuf(to *responseWriter, n *familyValues) error {
 	w := &protobufEncoder{responseWriter: to, family: n, histogram: newHistogramEncoder(n.def.Buckets)}
 	w.labels.start(len(n.fields), func(dst []byte, label int, id uint32) []byte {
-		name, value := n.fields[label], c.labelValues[id]
+		name := n.fields[label]
+		value := c.labelValues[id]
 		dst = append(appendHead(dst, metricLabel, len(name)+sizeOf(len(value))), name...)
 		return appendText(dst, labelValue, value)
 	})
@@ -86,7 +87,8 @@ func (w *protobufEncoder) series(i uint32) (labels []byte, length, value int) {
 		}
 		value = sizeOfScalar + len(w.created)
 	case metric.TypeGauge:
-		w.origin, value = origin, sizeOfScalar
+		w.origin = origin
+		value = sizeOfScalar
 	case metric.TypeHistogram:
 		h := w.hist(w.family, i, origin)
 		w.message = w.histogram.append(w.message[:0], &h, origin.start)

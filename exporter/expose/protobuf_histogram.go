@@ -69,11 +69,13 @@ const maxGap = 2
 // result in s. The spans say which buckets are present, and the deltas give each bucket's count as
 // the difference from the previous bucket.
 func (s *histogramEncoder) encode(h *metric.HistogramValue) {
-	s.spans, s.deltas = s.spans[:0], s.deltas[:0]
+	s.spans = s.spans[:0]
+	s.deltas = s.deltas[:0]
 	// Build the spans one bucket at a time. "next" is the index of the bucket that would extend the
 	// current span. "before" is the count of the previous bucket, from which the next delta is
 	// computed.
-	next, before := 0, int64(0)
+	next := 0
+	before := int64(0)
 	add := func(n uint64) {
 		s.spans[len(s.spans)-1].length++
 		s.deltas = append(s.deltas, int64(n)-before)

@@ -203,7 +203,8 @@ func (l *Layout) Copy(c *Snapshot, set *collectors.Set, now int64) bool {
 
 // Intern adds the labels that Copy read to the layout. It may run while events are being applied.
 func (l *Layout) Intern() {
-	labels, starts := l.labels, l.starts
+	labels := l.labels
+	starts := l.starts
 	for i, f := range l.families {
 		width := f.format.width()
 		n := f.read - len(f.rows)/width
@@ -220,11 +221,13 @@ func (l *Layout) Intern() {
 				f.origins = append(f.origins, b)
 			}
 			f.rows = append(f.rows, uint32(len(f.origins)-1))
-			labels, starts = labels[len(f.format.positions):], starts[1:]
+			labels = labels[len(f.format.positions):]
+			starts = starts[1:]
 		}
 	}
 	clear(l.labels)
-	l.labels, l.starts = l.labels[:0], l.starts[:0]
+	l.labels = l.labels[:0]
+	l.starts = l.starts[:0]
 }
 
 // Hide removes all KPIs from a Snapshot. It is used instead of Copy and Finish while the engine
@@ -238,7 +241,8 @@ func (l *Layout) Finish(c *Snapshot) {
 	l.copies++
 	l.outdated = nil
 	c.Copy = l.copies
-	c.labelValues, c.escaped = l.interner.values, l.interner.escaped
+	c.labelValues = l.interner.values
+	c.escaped = l.interner.escaped
 	for i, f := range l.families {
 		f.sort(l.interner.ranks)
 		c.families[i].seriesIndex = f.seriesIndex
@@ -252,7 +256,8 @@ func (f *family) sort(ranks []uint32) {
 		return
 	}
 	compare := func(a, b uint32) int {
-		x, y := f.rows[int(a)*width:][:width-1], f.rows[int(b)*width:][:width-1]
+		x := f.rows[int(a)*width:][:width-1]
+		y := f.rows[int(b)*width:][:width-1]
 		for i := range x {
 			if x[i] != y[i] {
 				return cmp.Compare(ranks[x[i]], ranks[y[i]])

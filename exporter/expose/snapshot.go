@@ -40,7 +40,8 @@ const (
 // NewSnapshot returns the values of a Set at time now, in Unix nanoseconds. The Set must not be
 // modified during the call.
 func NewSnapshot(set *collectors.Set, now int64) *Snapshot {
-	l, c := Layout{}, &Snapshot{}
+	l := Layout{}
+	c := &Snapshot{}
 	for done := false; !done; l.Intern() {
 		done = l.Copy(c, set, now)
 	}
@@ -60,7 +61,8 @@ func (c *Snapshot) copy(l *Layout, now int64) {
 		case metric.Scalars:
 			n.values = t.Read(n.values[:0], now)
 		case metric.Histograms:
-			n.hists, n.native = n.hists[:0], n.native[:0]
+			n.hists = n.hists[:0]
+			n.native = n.native[:0]
 			for i := range t.Len() {
 				t.Read(i, &c.scratch)
 				n.add(&c.scratch)

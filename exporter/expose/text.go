@@ -61,17 +61,22 @@ func (f textFormat) header(d *metric.Def) string {
 func (f textFormat) histograms(w *responseWriter, n *familyValues) error {
 	before, end := "{", " "
 	if len(n.names) > 0 {
-		before, end = `",`, `"} `
+		before = `",`
+		end = `"} `
 	}
 	var bounds []string
 	for _, b := range append(slices.Clone(n.def.Buckets), math.Inf(1)) {
 		bounds = append(bounds, before+`le="`+f.bound(b)+`"} `)
 	}
-	bucket, sum, count := n.def.Name+"_bucket", n.def.Name+"_sum", n.def.Name+"_count"
+	bucket := n.def.Name + "_bucket"
+	sum := n.def.Name + "_sum"
+	count := n.def.Name + "_count"
 	for _, i := range n.order {
 		ids, origin := n.row(i)
 		labels := w.labels.encode(ids)
-		h, total, b := w.hist(n, i, origin), uint64(0), w.AvailableBuffer()
+		h := w.hist(n, i, origin)
+		total := uint64(0)
+		b := w.AvailableBuffer()
 		for k, v := range h.Classic {
 			total += v
 			b = f.count(append(append(append(b, bucket...), labels...), bounds[k]...), total)

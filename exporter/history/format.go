@@ -69,7 +69,9 @@ func assemble(l Label, blocks [3][]byte) []byte {
 }
 
 func (d *Day) encodeBlocks() [3][]byte {
-	series, totals, steps := codec.NewWriter(nil), codec.NewWriter(nil), codec.NewWriter(nil)
+	series := codec.NewWriter(nil)
+	totals := codec.NewWriter(nil)
+	steps := codec.NewWriter(nil)
 	names, changes := d.sortedSeries()
 	series.Uint(uint64(len(names)))
 	for _, name := range names {
@@ -218,7 +220,9 @@ func (d *Decoder) decodeSeries(block []byte) ([]string, error) {
 func (d *Day) read(totals, steps *codec.Reader) {
 	d.KnownSince = totals.Int()
 	d.UsersSince = totals.Int()
-	d.Groups, d.Releases, d.Stalls = nil, nil, nil
+	d.Groups = nil
+	d.Releases = nil
+	d.Stalls = nil
 	for range totals.Len(5) {
 		cohort := session.Cohort(totals.Uint())
 		d.Groups = append(d.Groups, Group{cohort, totals.String(), totals.String(), totals.String(), totals.String()})

@@ -52,7 +52,8 @@ func groupByCell(points []Point) (cells [][]Point) {
 		start, end int
 	}
 	var buckets []bucket
-	indexes, bucketOf := map[uint64]int32{}, make([]int32, len(points))
+	indexes := map[uint64]int32{}
+	bucketOf := make([]int32, len(points))
 	for i, p := range points {
 		index, ok := indexes[p.cell]
 		if !ok {

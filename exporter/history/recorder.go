@@ -47,7 +47,8 @@ func NewRecorder(set *collectors.Set, zone *time.Location) *Recorder {
 
 // follow switches to a set that has the same counters as the set before it.
 func (r *Recorder) follow(set *collectors.Set, zone *time.Location) {
-	r.set, r.zone = set, zone
+	r.set = set
+	r.zone = zone
 	set.OnClock(r.Advance)
 	set.OnFact(r.observe)
 	if r.day != nil {
@@ -58,7 +59,8 @@ func (r *Recorder) follow(set *collectors.Set, zone *time.Location) {
 
 // Reconfigure calls [collectors.Set.Reconfigure], and follows the Set that it returns.
 func (r *Recorder) Reconfigure(cfg collectors.Config) *collectors.Set {
-	clock, zone := r.set.Clock(), cfg.Session.Location
+	clock := r.set.Clock()
+	zone := cfg.Session.Location
 	if r.day != nil {
 		r.metrics.read(r.day, r.step, clock)
 	}
@@ -157,7 +159,8 @@ func (r *Recorder) startDay(from, first int64) {
 	if from < r.lack.until {
 		r.day.KnownSince = r.lack.knownSince
 	}
-	r.day.From, r.day.Date = from, session.DateOf(time.Unix(0, first-1).In(r.zone))
+	r.day.From = from
+	r.day.Date = session.DateOf(time.Unix(0, first-1).In(r.zone))
 	r.groups = map[Group]int{}
 	r.resumeDay(first)
 	if r.metrics == nil {

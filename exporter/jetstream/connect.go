@@ -97,7 +97,8 @@ func (c *Config) options() (opts nats.Options, a *authenticator, err error) {
 	opts.MaxReconnect = -1
 	opts.IgnoreAuthErrorAbort = true // otherwise the client gives up if a credential rotation outlasts two attempts
 	opts.ReconnectWait = reconnectWait
-	opts.ReconnectJitter, opts.ReconnectJitterTLS = reconnectWait/2, 2*reconnectWait
+	opts.ReconnectJitter = reconnectWait / 2
+	opts.ReconnectJitterTLS = 2 * reconnectWait
 	opts.ReconnectBufSize = -1 // do not buffer requests while disconnected, because their callers will have given up
 	opts.PingInterval = pingInterval
 	if c.sendsSecret() && !c.requiresTLS() {
@@ -197,7 +198,8 @@ func (c *Config) observe(o *nats.Options) {
 			c.Observer.Failed(err)
 		}
 	}
-	o.ConnectedCB, o.ReconnectedCB = onConnect, onConnect
+	o.ConnectedCB = onConnect
+	o.ReconnectedCB = onConnect
 	o.DisconnectedErrCB = func(_ *nats.Conn, err error) {
 		if err == nil { // the client closed the connection itself
 			log.Debug("disconnected from NATS")

@@ -63,13 +63,18 @@ func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, a
 
 // completeConsumerConfig adds the settings that all consumers share to a start position and a filter.
 func (s *Source) completeConsumerConfig(cfg jetstream.ConsumerConfig, name string, verified *verifiedStream) jetstream.ConsumerConfig {
-	cfg.Name, cfg.Description = name, "reads the stream for the bot exporter"
-	cfg.AckPolicy, cfg.MemoryStorage, cfg.Replicas, cfg.InactiveThreshold = jetstream.AckNonePolicy, true, 1, s.timing.inactive
+	cfg.Name = name
+	cfg.Description = "reads the stream for the bot exporter"
+	cfg.AckPolicy = jetstream.AckNonePolicy
+	cfg.MemoryStorage = true
+	cfg.Replicas = 1
+	cfg.InactiveThreshold = s.timing.inactive
 	if limit := verified.Config.ConsumerLimits.InactiveThreshold; limit > 0 {
 		cfg.InactiveThreshold = min(cfg.InactiveThreshold, limit)
 	}
 	if len(cfg.FilterSubjects) == 1 {
-		cfg.FilterSubject, cfg.FilterSubjects = cfg.FilterSubjects[0], nil
+		cfg.FilterSubject = cfg.FilterSubjects[0]
+		cfg.FilterSubjects = nil
 	}
 	return cfg
 }
@@ -121,7 +126,8 @@ func deliveryPrefix(reply string) string {
 	if !strings.HasPrefix(reply, ackPrefix) {
 		return ""
 	}
-	n, skip := strings.Count(reply, ".")+1, 4
+	n := strings.Count(reply, ".") + 1
+	skip := 4
 	switch {
 	case n >= tokensV2:
 		skip = 6

@@ -12,7 +12,8 @@ import (
 // falls back to a single replica.
 func (s *Source) ensure(ctx context.Context) error {
 	settings := *s.opts.Create
-	settings.API, settings.MaxEventSize = s.opts.API, s.opts.MaxEventSize
+	settings.API = s.opts.API
+	settings.MaxEventSize = s.opts.MaxEventSize
 	created, err := EnsureStream(ctx, s.nc, settings)
 	if errors.Is(err, ErrFewServers) {
 		if s.fewServersSince.IsZero() {
@@ -30,7 +31,8 @@ func (s *Source) ensure(ctx context.Context) error {
 	}
 	domain := s.opts.API.Domain
 	if info, err := s.info(ctx); err == nil {
-		domain, settings.Subjects = info.Domain, info.Config.Subjects
+		domain = info.Domain
+		settings.Subjects = info.Config.Subjects
 	}
 	s.opts.Logger.Info("created stream", "stream", settings.Name, "subjects", settings.Subjects, "domain", domain)
 	if domain != "" && s.opts.API == (API{}) {

@@ -114,7 +114,8 @@ func signNonce(file string, nonce []byte) (public string, sig []byte, err error)
 		return "", nil, fmt.Errorf("invalid NATS NKey in %s: expected an NKey seed", file)
 	}
 	defer pair.Wipe()
-	if public, err = pair.PublicKey(); err != nil || !nkeys.IsValidPublicUserKey(public) {
+	public, err = pair.PublicKey()
+	if err != nil || !nkeys.IsValidPublicUserKey(public) {
 		return "", nil, fmt.Errorf("invalid NATS NKey in %s: expected a user seed, which starts with SU", file)
 	}
 	sig, err = pair.Sign(nonce)

@@ -108,7 +108,8 @@ func (s *Source) inspect(ctx context.Context, at stream.Position) (Report, error
 
 // Edits returns the settings that differ between two configurations, sorted by name.
 func Edits(before, after *jetstream.StreamConfig) (out []Edit) {
-	a, b := userSettings(before), userSettings(after)
+	a := userSettings(before)
+	b := userSettings(after)
 	for _, name := range slices.Sorted(maps.Keys(merged(a, b))) {
 		if !bytes.Equal(a[name], b[name]) {
 			out = append(out, Edit{name, string(a[name]), string(b[name])})

@@ -50,9 +50,11 @@ var (
 // does nothing unless the stream copies messages from other streams, as a mirror or through its
 // sources setting.
 func (s *Source) inspectOrigins(ctx context.Context, current *leaderInfo, at stream.Position, r *Report) {
-	setting, list := "sources", current.Sources
+	setting := "sources"
+	list := current.Sources
 	if current.Mirror != nil {
-		setting, list = "mirror", []*jetstream.StreamSourceInfo{current.Mirror}
+		setting = "mirror"
+		list = []*jetstream.StreamSourceInfo{current.Mirror}
 	}
 	if len(list) == 0 {
 		return
@@ -61,7 +63,8 @@ func (s *Source) inspectOrigins(ctx context.Context, current *leaderInfo, at str
 	var causes []string
 	for i, o := range list {
 		r.OriginLag = max(r.OriginLag, o.Lag)
-		problem, err := "", errTooManyOrigins
+		problem := ""
+		err := errTooManyOrigins
 		if i < maxOrigins {
 			problem, err = s.inspectOrigin(ctx, current, o, at)
 		}
@@ -138,7 +141,8 @@ func (s *Source) queryOrigin(ctx context.Context, known *origin, info *jetstream
 	if known.denied && known.reconnects == reconnects {
 		return nil, errOriginDenied
 	}
-	known.denied, known.reconnects = false, reconnects
+	known.denied = false
+	known.reconnects = reconnects
 
 	ctx, cancel := context.WithTimeout(ctx, s.timing.origin)
 	defer cancel()
@@ -165,7 +169,9 @@ func (o *origin) update(current *leaderInfo, upstream *jetstream.StreamInfo, at 
 	if !o.created.IsZero() && !o.created.Equal(upstream.Created) {
 		o.recreated = true
 	}
-	o.created, o.config, o.problem = upstream.Created, &upstream.Config, ""
+	o.created = upstream.Created
+	o.config = &upstream.Config
+	o.problem = ""
 	if current.Mirror == nil {
 		return
 	}

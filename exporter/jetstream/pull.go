@@ -129,7 +129,8 @@ func (p *puller) handleMessage(m *nats.Msg, b *stream.Batch) {
 	}
 	numbers, ok := strings.CutPrefix(m.Reply, p.prefix)
 	if p.prefix == "" || !ok {
-		if p.prefix = deliveryPrefix(m.Reply); p.prefix == "" {
+		p.prefix = deliveryPrefix(m.Reply)
+		if p.prefix == "" {
 			p.err = fmt.Errorf("%w: unknown reply subject format %q", ErrOrder, m.Reply)
 			return
 		}
@@ -147,7 +148,9 @@ func (p *puller) handleMessage(m *nats.Msg, b *stream.Batch) {
 		p.err = fmt.Errorf("%w: received stream sequence %d after %d", ErrOrder, d.streamSeq, p.lastSeq)
 		return
 	}
-	p.consumerSeq, p.lastSeq, p.pending = d.consumerSeq, d.streamSeq, d.pending
+	p.consumerSeq = d.consumerSeq
+	p.lastSeq = d.streamSeq
+	p.pending = d.pending
 	p.batchBytes += m.Size()
 	p.spend(m.Size())
 	if b.Messages == nil {
@@ -165,7 +168,8 @@ func (p *puller) handleMessage(m *nats.Msg, b *stream.Batch) {
 
 // handleStatus handles a status message about a pull request.
 func (p *puller) handleStatus(m *nats.Msg) {
-	code, text := m.Header.Get("Status"), m.Header.Get("Description")
+	code := m.Header.Get("Status")
+	text := m.Header.Get("Description")
 	switch code {
 	case "": // a message without a status code is not from JetStream, so ignore it
 	case "100":
@@ -232,7 +236,8 @@ func (p *puller) endRequest(m *nats.Msg) {
 // necessary because the server sends no status message if a request's byte limit is reached
 // exactly, which is likely with messages of equal size.
 func (p *puller) spend(bytes int) {
-	if p.credit -= bytes; p.credit > 0 {
+	p.credit -= bytes
+	if p.credit > 0 {
 		return
 	}
 	p.credit = 0

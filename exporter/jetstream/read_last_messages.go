@@ -43,7 +43,8 @@ func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f
 		defer cancel()
 		b, err := s.Next(ctx)
 		for _, m := range b.Messages {
-			if at.Seq = m.Seq; !m.Skip {
+			at.Seq = m.Seq
+			if !m.Skip {
 				f(m)
 			}
 		}
@@ -51,7 +52,8 @@ func (s *Source) readLast(ctx context.Context, n uint64, follow time.Duration, f
 		return ctx.Err() != nil, err
 	}
 	for timedOut := false; left > 0 && !timedOut; { // a timeout means that the remaining messages were deleted
-		if timedOut, err = next(s.timing.silence()); err != nil && !timedOut {
+		timedOut, err = next(s.timing.silence())
+		if err != nil && !timedOut {
 			return err
 		}
 	}

@@ -73,7 +73,8 @@ const codeLimitTooLarge jetstream.ErrorCode = 10047
 // saved is the position of the newest checkpoint. Set returns ErrUnsavedMessages instead of putting
 // the messages after that position at risk.
 func (r Retention) Set(ctx context.Context, maxAge time.Duration, saved stream.Position) error {
-	config, state := r.info.Config, r.info.State
+	config := r.info.Config
+	state := r.info.State
 	if !saved.Created.Equal(r.info.Created) {
 		saved = stream.Position{} // the checkpoint belongs to another stream
 	}

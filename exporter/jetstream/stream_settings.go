@@ -54,7 +54,8 @@ func (s *StreamSettings) applyFallback(code jetstream.ErrorCode, defaultReplicas
 	case code == codeMaxBytesRequired && s.MaxBytes == 0 && s.FallbackMaxBytes > 0:
 		s.MaxBytes = s.FallbackMaxBytes
 	case code == codeOverlap && len(s.FallbackSubjects) > 0:
-		s.Subjects, s.FallbackSubjects = s.FallbackSubjects[:1], s.FallbackSubjects[1:]
+		s.Subjects = s.FallbackSubjects[:1]
+		s.FallbackSubjects = s.FallbackSubjects[1:]
 	default:
 		return false
 	}
@@ -75,7 +76,8 @@ func EnsureStream(ctx context.Context, nc *nats.Conn, s StreamSettings) (created
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*requestTimeout)
 	defer cancel()
-	switch _, err = js.Stream(ctx, s.Name); {
+	_, err = js.Stream(ctx, s.Name)
+	switch {
 	case err == nil:
 		return false, nil
 	case !errors.Is(err, jetstream.ErrStreamNotFound):

@@ -74,7 +74,8 @@ func possibleSubjects(c *jetstream.StreamConfig, origin func(name string) *jetst
 	if !HasSources(c) {
 		return StoredSubjects(c)
 	}
-	list, out := c.Sources, slices.Clone(c.Subjects)
+	list := c.Sources
+	out := slices.Clone(c.Subjects)
 	if c.Mirror != nil {
 		list = []*jetstream.StreamSource{c.Mirror}
 	}

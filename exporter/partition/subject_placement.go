@@ -25,7 +25,8 @@ func Of(count int, tokens ...string) int {
 // fast.
 func (p Partition) Misplaced(subject, bot, channel string) string {
 	indexStart := len(p.Prefix) + 1 // offset of the partition index in subject
-	dots, n := [4]int{}, 0
+	dots := [4]int{}
+	n := 0
 	for i := indexStart; i < len(subject) && n < len(dots); i++ {
 		if subject[i] == '.' {
 			dots[n] = i
@@ -38,7 +39,9 @@ func (p Partition) Misplaced(subject, bot, channel string) string {
 	case n != 3:
 		return "the subject does not end in BOT.CHANNEL.KEY"
 	}
-	first, second, key := subject[dots[0]+1:dots[1]], subject[dots[1]+1:dots[2]], subject[dots[2]+1:]
+	first := subject[dots[0]+1 : dots[1]]
+	second := subject[dots[1]+1 : dots[2]]
+	key := subject[dots[2]+1:]
 	switch {
 	case !tokenMatches(first, bot):
 		return "the bot in the subject differs from the bot in the event"

@@ -160,7 +160,8 @@ func (s *server) requireToken(next http.Handler) http.Handler {
 				text: "failed to authenticate the request: " + err.Error() + ", and retry when the file is fixed"})
 			return
 		}
-		given, known := presentedToken(r), 0
+		given := presentedToken(r)
+		known := 0
 		for _, t := range tokens {
 			known |= subtle.ConstantTimeCompare([]byte(given), t)
 		}

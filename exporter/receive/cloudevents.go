@@ -25,7 +25,8 @@ func (s *server) ingestCloudEvents(r *request) error {
 	if err != nil {
 		return adviseOnTable(err, r.Request, text)
 	}
-	header, payloads := cloudEventHeaders(r.Header), [][]byte{text}
+	header := cloudEventHeaders(r.Header)
+	payloads := [][]byte{text}
 	if event.IsStructured(header) {
 		header, payloads = nil, splitJSON(text) // each event of a batch becomes a separate message
 	}
@@ -38,7 +39,8 @@ func (s *server) ingestCloudEvents(r *request) error {
 	if err != nil {
 		return adviseOnTable(err, r.Request, text)
 	}
-	now, tooOld := time.Now(), false
+	now := time.Now()
+	tooOld := false
 	oversized, err := s.publish(r, func(yield func(*nats.Msg) bool) {
 		for i, payload := range payloads {
 			var e event.Event

@@ -31,7 +31,8 @@ func collapseSlashes(next http.Handler) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if strings.Contains(r.URL.Path, "//") {
 			plain := *r.URL
-			plain.Path, plain.RawPath = path.Clean(r.URL.Path), ""
+			plain.Path = path.Clean(r.URL.Path)
+			plain.RawPath = ""
 			r = r.WithContext(r.Context()) // makes a shallow copy
 			r.URL = &plain
 		}

@@ -165,14 +165,17 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	s.spans = spanlog.New(c.Chats, s.spanHost())
 	s.memory.StartedAt = time.Now()
 	s.memory.HadCallsBeforeStart = spanlog.NewSeenTraces(c.Chats, c.Events, s.memory.StartedAt).HasCalls
-	s.pricer.log, s.pricer.maxSize = c.Log, cmp.Or(c.Events.MaxSize, event.DefaultMaxSize)
+	s.pricer.log = c.Log
+	s.pricer.maxSize = cmp.Or(c.Events.MaxSize, event.DefaultMaxSize)
 	if c.Prices != "" {
 		if s.pricer.list, err = prices.Open(c.Prices, c.Log); err != nil {
 			return nil, err
 		}
 	}
-	public, protected := http.NewServeMux(), http.NewServeMux()
-	s.public, s.protected = public, protected
+	public := http.NewServeMux()
+	protected := http.NewServeMux()
+	s.public = public
+	s.protected = protected
 	public.HandleFunc("GET /-/healthy", func(w http.ResponseWriter, _ *http.Request) { fmt.Fprintln(w, "healthy") })
 	public.HandleFunc("GET /-/ready", s.ready)
 	public.HandleFunc("POST "+grpcHealthMethod, s.checkGRPCHealth)
@@ -300,7 +303,8 @@ func (s *server) publish(r *request, events iter.Seq[*nats.Msg]) (oversized []*n
 	count := 0
 	oversized, err = s.publisher.Publish(r.Context(), func(yield func(*nats.Msg) bool) {
 		for m := range events {
-			if count++; !yield(m) {
+			count++
+			if !yield(m) {
 				return
 			}
 		}

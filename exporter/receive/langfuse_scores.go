@@ -51,7 +51,8 @@ func (s *server) ingestScores(r *request) error {
 	}
 	switch {
 	case isArray && problems == nil:
-		r.status, r.response = http.StatusAccepted, langfuseMessage("Accepted")
+		r.status = http.StatusAccepted
+		r.response = langfuseMessage("Accepted")
 	case isArray:
 		r.status = http.StatusMultiStatus
 		r.response, _ = json.Marshal(map[string]any{"accepted": len(list) - len(problems), "rejected": len(problems), "errors": problems})
@@ -59,7 +60,8 @@ func (s *server) ingestScores(r *request) error {
 		r.status = http.StatusOK
 		r.response, _ = json.Marshal(langfuseResult{ID: id})
 	default:
-		r.status, r.response = http.StatusBadRequest, langfuseMessage(problems[0].Message)
+		r.status = http.StatusBadRequest
+		r.response = langfuseMessage(problems[0].Message)
 	}
 	return nil
 }
@@ -71,7 +73,8 @@ func splitScores(array []byte) (list []json.RawMessage, err error) {
 		return nil, malformed("invalid Langfuse request: expected a JSON array of scores or events")
 	}
 	for ; d.More() && err == nil; err = d.Decode(&list[len(list)-1]) {
-		if list = append(list, nil); len(list) > maxScoresPerRequest {
+		list = append(list, nil)
+		if len(list) > maxScoresPerRequest {
 			return nil, rejection{status: http.StatusRequestEntityTooLarge, reason: event.TooLarge.String(),
 				text: "too many scores in one request; send smaller batches"}
 		}
@@ -105,7 +108,8 @@ func (s *server) ingestLangfuseBatch(r *request) error {
 		return err
 	}
 	batch := s.newScoreBatch(r)
-	successes, problems := []langfuseResult{}, []langfuseResult{}
+	successes := []langfuseResult{}
+	problems := []langfuseResult{}
 	for _, item := range list {
 		id, err := batch.addEvent(item)
 		if err == nil {
@@ -124,7 +128,8 @@ func (s *server) ingestLangfuseBatch(r *request) error {
 
 // deleteScore handles DELETE /api/public/scores/ID, which applications send if a user withdraws a vote.
 func (s *server) deleteScore(r *request) error {
-	r.status, r.response = http.StatusAccepted, langfuseMessage("Accepted")
+	r.status = http.StatusAccepted
+	r.response = langfuseMessage("Accepted")
 	if s.Chats.Conn == nil {
 		return nil
 	}

@@ -58,7 +58,8 @@ func (s *server) ingestOTLP(read span.Reader) func(*request) error {
 		flush := func() error {
 			flushErr = t.translate(spans)
 			s.bufferedSpanBytes.Add(-size)
-			spans, size = nil, 0
+			spans = nil
+			size = 0
 			return flushErr
 		}
 		err = read(in, isJSON, func(decoded *span.Span) error {

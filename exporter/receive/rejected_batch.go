@@ -22,16 +22,19 @@ const maxExplained = 20
 // rejection counts every event of the request, because none of them is stored. An invalid event
 // counts under its own reason, and a valid event under the reason of the first invalid event.
 func (s *server) rejectEvents(decoder *event.Decoder, header map[string][]string, payloads [][]byte, text []byte) error {
-	brokenAt, syntaxError := 0, ""
+	brokenAt := 0
+	syntaxError := ""
 	if header == nil {
-		if brokenAt, syntaxError = lint.FindSyntaxError(text); syntaxError != "" && len(payloads) == 1 {
+		brokenAt, syntaxError = lint.FindSyntaxError(text)
+		if syntaxError != "" && len(payloads) == 1 {
 			payloads = splitAtSyntaxError(text, brokenAt)
 		}
 	}
 	var first event.Reason
 	var explanations []string
 	var total uint64
-	invalid, valid := map[event.Reject]uint64{}, map[event.Kind]uint64{}
+	invalid := map[event.Reject]uint64{}
+	valid := map[event.Kind]uint64{}
 	var e event.Event
 	for i, payload := range payloads {
 		reject, isInvalid := errors.AsType[*event.Reject](decoder.Decode(header, payload, &e))
@@ -41,7 +44,8 @@ func (s *server) rejectEvents(decoder *event.Decoder, header map[string][]string
 			total++
 			continue
 		}
-		why, count := event.Reject{Reason: event.Malformed}, uint64(1)
+		why := event.Reject{Reason: event.Malformed}
+		count := uint64(1)
 		if header == nil && (isBroken || !hasKind(reject.Reason)) {
 			count = countEvents(payload)
 		}
@@ -53,7 +57,8 @@ func (s *server) rejectEvents(decoder *event.Decoder, header map[string][]string
 		case i > 0 && !bytes.ContainsRune(payload, '{'):
 			count = 0 // the error follows the last event, as a trailing comma does
 		}
-		first, total = cmp.Or(first, why.Reason), total+count
+		first = cmp.Or(first, why.Reason)
+		total += count
 		if count > 0 {
 			invalid[why] += count
 		}
@@ -97,14 +102,16 @@ func withReason(valid map[event.Kind]uint64, reason event.Reason) map[event.Reje
 // splitAtSyntaxError returns the first n values of a batch, followed by the rest of the text. The
 // rest is empty if the batch only lacks its closing bracket.
 func splitAtSyntaxError(text []byte, n int) (payloads [][]byte) {
-	d, end := jsontext.NewDecoder(bytes.NewReader(text)), 0
+	d := jsontext.NewDecoder(bytes.NewReader(text))
+	end := 0
 	for err := error(nil); len(payloads) < n && err == nil; {
 		if kind := d.PeekKind(); kind == '[' || kind == ']' {
 			_, err = d.ReadToken()
 			continue
 		}
 		var value jsontext.Value
-		if value, err = d.ReadValue(); err == nil {
+		value, err = d.ReadValue()
+		if err == nil {
 			end = int(d.InputOffset())
 			payloads = append(payloads, text[end-len(value):end])
 		}

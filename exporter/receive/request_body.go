@@ -63,7 +63,8 @@ func (b *requestBody) decompress(ctx context.Context, blockMemory *semaphore.Wei
 		if size > b.limit {
 			return b.tooLarge()
 		}
-		if waitErr = blockMemory.Acquire(ctx, size); waitErr == nil {
+		waitErr = blockMemory.Acquire(ctx, size)
+		if waitErr == nil {
 			release = func() { blockMemory.Release(size) }
 		}
 		return waitErr
@@ -75,7 +76,8 @@ func (b *requestBody) decompress(ctx context.Context, blockMemory *semaphore.Wei
 		return release, b.explain(err, "failed to decompress request body: %s; compress the body with the declared encoding, or "+
 			"declare no encoding")
 	}
-	b.Reader, b.decompressor = decompressed, nil
+	b.Reader = decompressed
+	b.decompressor = nil
 	return release, nil
 }
 
@@ -95,8 +97,10 @@ func (b *requestBody) awaitStart() (small bool, err error) {
 	if err == nil {
 		prefix, small, err = readSmall(decompressed)
 	}
-	if small = small && err == nil; small {
-		b.Reader, b.decompressor = bytes.NewReader(prefix), nil
+	small = small && err == nil
+	if small {
+		b.Reader = bytes.NewReader(prefix)
+		b.decompressor = nil
 	}
 	return small, nil
 }
@@ -233,7 +237,8 @@ func (d *deadlineReader) Read(b []byte) (int, error) {
 		return 0, d.err
 	}
 	if d.bytesLeft <= 0 {
-		d.bytesLeft, d.timeLeft = 1<<20, timeoutPerMiB
+		d.bytesLeft = 1 << 20
+		d.timeLeft = timeoutPerMiB
 	}
 	start := time.Now()
 	_ = d.deadlines.SetReadDeadline(start.Add(min(d.timeLeft, d.idleTimeout)))
@@ -241,7 +246,8 @@ func (d *deadlineReader) Read(b []byte) (int, error) {
 	_ = d.deadlines.SetReadDeadline(time.Time{}) // clear the deadline, because its expiry would cancel the request's processing
 	d.bytesLeft -= n
 	d.timeLeft -= time.Since(start)
-	if d.eof = errors.Is(err, io.EOF); err == nil || d.eof {
+	d.eof = errors.Is(err, io.EOF)
+	if err == nil || d.eof {
 		return n, err
 	}
 	// An HTTP/2 client resets the stream when its own timeout expires. It then retries, so its events

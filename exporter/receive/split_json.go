@@ -29,12 +29,14 @@ func splitObjects(body []byte) (all [][]byte, ok bool) {
 			return nil, false
 		}
 		all = append(all, body[i:end])
-		if i = next(end); !inArray {
+		i = next(end)
+		if !inArray {
 			continue
 		}
 		switch {
 		case i < len(body) && body[i] == ',':
-			if i = next(i + 1); i == len(body) || body[i] != '{' {
+			i = next(i + 1)
+			if i == len(body) || body[i] != '{' {
 				return nil, false
 			}
 		case i < len(body) && body[i] == ']':
@@ -55,7 +57,8 @@ func objectEnd(body []byte, i int) int {
 		case '{', '[':
 			depth++
 		case '}', ']':
-			if depth--; depth == 0 {
+			depth--
+			if depth == 0 {
 				return i + 1
 			}
 		case '"':

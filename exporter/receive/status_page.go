@@ -97,7 +97,8 @@ func (s *server) status(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Content-Type", "text/plain; charset=utf-8")
 	w.Header().Set("X-Content-Type-Options", "nosniff")
 	w.Header().Set("Cache-Control", "no-store")
-	warnings, reports := s.warnings(), s.diagnostics.Reports()
+	warnings := s.warnings()
+	reports := s.diagnostics.Reports()
 	if warnings == nil && (len(reports) == 0 || reports[0].Warnings == nil) { // services with warnings come first
 		fmt.Fprintln(w, "No warnings.")
 	}

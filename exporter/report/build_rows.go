@@ -18,7 +18,8 @@ import (
 func (m *builder) addModules(catalog, columns, periodUsers []*collectors.Module) {
 	m.groups = m.findGroups()
 	type kpiID struct{ module, name string }
-	rowsOf, kpi := map[kpiID][]Row{}, 0
+	rowsOf := map[kpiID][]Row{}
+	kpi := 0
 	for _, module := range slices.Concat(catalog, columns, periodUsers) {
 		for i := range module.KPIs {
 			m.Rows = nil
@@ -93,7 +94,8 @@ func (m *builder) addKPI(module string, kpi int) {
 		return
 	}
 	for i, item := range m.items(kpi) {
-		row.Item, row.rank = k.ItemName(splitLabels(item.values, len(k.GroupBy))), i
+		row.Item = k.ItemName(splitLabels(item.values, len(k.GroupBy)))
+		row.rank = i
 		if !k.FreeForm() {
 			row.rank = 0
 		}
@@ -117,7 +119,8 @@ func (m *builder) pairOf(group string) (p Pair) {
 // the given row once for each combination of group (such as a bot) and time span, and fills in the
 // values.
 func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
-	first, k := len(m.Rows), &m.query.KPIs[kpi]
+	first := len(m.Rows)
+	k := &m.query.KPIs[kpi]
 	for _, group := range groups {
 		key := cell{kpi: kpi, group: group}
 		if len(k.GroupBy) > 0 {
@@ -140,7 +143,8 @@ func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 			if m.startsWithFile() || !m.comparable(s, m.query.Spans[i]) || m.result.expired.isPartial(k, m.query.Spans[i], m.window) {
 				row.Previous = math.NaN()
 			}
-			if row.missing = missing; m.result.expired.isWrong(k, s, m.window) {
+			row.missing = missing
+			if m.result.expired.isWrong(k, s, m.window) {
 				row.missing = m.expiredEvents()
 			}
 			m.Rows = append(m.Rows, row)
@@ -192,7 +196,8 @@ func (m *builder) groupColumns(s timetext.TimeRange, labels []string) []string {
 		if by == string(m.groupStep) {
 			list = append(list, s.From.Format(time.DateOnly))
 		} else {
-			list, labels = append(list, labels[0]), labels[1:]
+			list = append(list, labels[0])
+			labels = labels[1:]
 		}
 	}
 	return list

@@ -27,7 +27,8 @@ func Headlines(families []metric.Family, now time.Time, windows []time.Duration)
 	all := s.Rows
 	s.Rows = nil
 	for i := range all {
-		r, last := &all[i], len(s.Rows)-1
+		r := &all[i]
+		last := len(s.Rows) - 1
 		if last < 0 || s.Rows[last].Module != r.Module || s.Rows[last].KPI != r.KPI || r.Unit == collectors.UnitMoney {
 			s.Rows = append(s.Rows, *r)
 		} else if r.Value > s.Rows[last].Value {
@@ -56,7 +57,8 @@ type currentSource struct {
 
 func (p currentSource) Read(_ context.Context, q *Query) (*Result, error) {
 	l := newLedger(p.families, q)
-	totals, a := l.read(p.now.UnixNano()), &Result{}
+	totals := l.read(p.now.UnixNano())
+	a := &Result{}
 	for kpi := range q.KPIs {
 		l.evaluate(kpi, len(q.Spans)-1, nil, totals, a)
 	}

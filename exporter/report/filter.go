@@ -35,7 +35,8 @@ func pairsOf(families []metric.Family) (pairs []Pair) {
 // botsAndChannels returns the different bots and the different channels of the pairs, sorted.
 func botsAndChannels(pairs []Pair) (bots, channels []string) {
 	for _, p := range pairs {
-		bots, channels = append(bots, p.Bot), append(channels, p.Channel)
+		bots = append(bots, p.Bot)
+		channels = append(channels, p.Channel)
 	}
 	slices.Sort(bots)
 	slices.Sort(channels)
@@ -80,9 +81,11 @@ func (f Pair) check(pairs []Pair) error {
 			channels = append(channels, strconv.Quote(p.Channel))
 		}
 	}
-	flag, names := "--channel", channels
+	flag := "--channel"
+	names := channels
 	if channels == nil {
-		flag, names = "--bot", bots
+		flag = "--bot"
+		names = bots
 	}
 	slices.Sort(names)
 	return fmt.Errorf("no data for %s; set %s to one of these values: %s", f.describe(), flag, strings.Join(slices.Compact(names), ", "))

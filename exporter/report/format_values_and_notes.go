@@ -53,7 +53,8 @@ func precision(u collectors.Unit, v float64) float64 {
 // significant digits, so that it does not look free.
 func moneyDecimals(v float64) int {
 	const roundingError = 1e-12 // costs are counted in billionths
-	if v = math.Abs(v); v > roundingError && v < 0.01 {
+	v = math.Abs(v)
+	if v > roundingError && v < 0.01 {
 		return 1 - int(math.Floor(math.Log10(v)))
 	}
 	return 2
@@ -93,7 +94,8 @@ func rangeName(s timetext.TimeRange) string {
 	if !isWholeDays(s) {
 		return from.Format(day+", 15:04") + " to " + to.Format(day+", 15:04")
 	}
-	switch to = startOfDate(to, 0, -1); {
+	to = startOfDate(to, 0, -1)
+	switch {
 	case to.Equal(from):
 		return from.Format("Monday, " + day)
 	case to.Year() != from.Year():
@@ -120,7 +122,8 @@ func (s Step) describe(t time.Time) string {
 // comparisonGap returns the gap in the data that prevents comparing the period with the previous
 // period. It returns false if the periods can be compared.
 func (r *Report) comparisonGap() (gap timetext.TimeRange, ok bool) {
-	if gap, ok = r.result.gap(r.Period.Previous(r.Period.TimeRange)); !ok {
+	gap, ok = r.result.gap(r.Period.Previous(r.Period.TimeRange))
+	if !ok {
 		gap, ok = r.result.gap(r.Period.TimeRange)
 	}
 	return gap, ok

@@ -103,7 +103,8 @@ func (r *historyReader) findSeries(names []string) {
 	if slices.Equal(names, r.names) {
 		return
 	}
-	r.names, r.series = names, r.series[:0]
+	r.names = names
+	r.series = r.series[:0]
 	for _, name := range names {
 		r.series = append(r.series, r.seriesNamed(name))
 	}

@@ -80,7 +80,8 @@ func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
 	}
 	r.result.Coverage = coverageOf(intact)
 	// A damaged file at either end must look like a gap, and not like the start or the end of the history.
-	first, last := time.Unix(0, files[0].From), time.Unix(0, files[len(files)-1].To)
+	first := time.Unix(0, files[0].From)
+	last := time.Unix(0, files[len(files)-1].To)
 	if r.result.Coverage[len(r.result.Coverage)-1].To.Before(last) {
 		r.result.Coverage = append(r.result.Coverage, timetext.TimeRange{From: last, To: last})
 	}

@@ -13,7 +13,8 @@ import (
 // JSON writes the sheet as an array with one object per row. The keys match the CSV columns, and
 // missing values are null.
 func (s *Sheet) JSON(w io.Writer) error {
-	names, rows := s.header(), make([]string, len(s.Rows))
+	names := s.header()
+	rows := make([]string, len(s.Rows))
 	for i := range s.Rows {
 		members := make([]string, len(names))
 		for k, cell := range s.cells(&s.Rows[i]) {

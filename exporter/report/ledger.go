@@ -155,7 +155,8 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 	if k.AtEnd() {
 		from = nil
 	}
-	part, whole := l.parts[kpi][0], l.parts[kpi][1]
+	part := l.parts[kpi][0]
+	whole := l.parts[kpi][1]
 	groups := part
 	if whole != nil {
 		groups = whole
@@ -167,7 +168,8 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 			if !known || n <= 0 || !ok && !k.MissingIsZero {
 				continue
 			}
-			v, ok = v/n, true
+			v /= n
+			ok = true
 		}
 		if k.Bounds != nil {
 			v = min(max(v, k.Bounds[0]), k.Bounds[1])

@@ -22,14 +22,16 @@ type item struct {
 // whose total for the period is zero. Entries from a fixed set of values keep the order in which the
 // labels declare them.
 func (m *builder) items(kpi int) []item {
-	k, by := &m.query.KPIs[kpi], len(m.query.By)
+	k := &m.query.KPIs[kpi]
+	by := len(m.query.By)
 	all := map[string]*item{}
 	for c, v := range m.result.values {
 		if c.kpi != kpi || c.span >= 2*len(m.spans) {
 			continue
 		}
 		labels := splitLabels(c.group, by+len(k.GroupBy))
-		values, group := joinLabels(labels[by:]), joinLabels(labels[:by])
+		values := joinLabels(labels[by:])
+		group := joinLabels(labels[:by])
 		if all[values] == nil {
 			all[values] = &item{values: values}
 		}
@@ -38,7 +40,8 @@ func (m *builder) items(kpi int) []item {
 			i.groups = append(i.groups, group)
 		}
 		if c.span >= len(m.spans) {
-			i.total, i.current = i.total+v, true
+			i.total += v
+			i.current = true
 		}
 	}
 	var list []item
@@ -59,7 +62,8 @@ func (m *builder) items(kpi int) []item {
 
 // compareInLabelOrder compares two items by the order in which the labels declare their values.
 func compareInLabelOrder(labels []metric.Label, a, b string) int {
-	x, y := splitLabels(a, len(labels)), splitLabels(b, len(labels))
+	x := splitLabels(a, len(labels))
+	y := splitLabels(b, len(labels))
 	for i := range labels {
 		if order := slices.Index(labels[i].Values, x[i]) - slices.Index(labels[i].Values, y[i]); order != 0 {
 			return order

@@ -62,7 +62,8 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 		if !early {
 			break
 		}
-		p.options.Period.To, m.truncated = end.In(o.Period.To.Location()), true
+		p.options.Period.To = end.In(o.Period.To.Location())
+		m.truncated = true
 	}
 	if err := m.result.checkCoverage(m.Period.TimeRange); err != nil {
 		return nil, err
@@ -70,14 +71,16 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	if err := m.filter.check(m.result.Pairs); err != nil {
 		return nil, err
 	}
-	if p.perBot.result = m.result.Summary; p.perBot.result != nil {
+	p.perBot.result = m.result.Summary
+	if p.perBot.result != nil {
 		m.perBot, m.bots = p.perBot.botRows(), p.perBot.groups
 	}
 	if !o.Detailed {
 		m.result.firing = nil // only detailed reports show when each alert started
 	}
 	m.addModules(m.catalog, p.columns, p.periodUsers)
-	if p.tables.result = m.result.Tables; p.tables.result != nil {
+	p.tables.result = m.result.Tables
+	if p.tables.result != nil {
 		m.Tables, m.Heatmap = p.tables.tables(p.shown)
 	}
 	m.Bots, m.Channels = botsAndChannels(m.result.Pairs)
@@ -112,13 +115,15 @@ func newPlan(o Options) *plan {
 
 // build sets the queries for a source with the given offer.
 func (p *plan) build(offer Offer) {
-	o, m := p.options, &p.main
+	o := p.options
+	m := &p.main
 	o.Period = o.Period.suitedTo(offer)
 	m.rounded = !o.Period.From.Equal(p.options.Period.From) || !o.Period.To.Equal(p.options.Period.To)
 	if offer.Resolution != 0 && o.ChartStep == fiveMinutes {
 		o.ChartStep = hour
 	}
-	p.shown, p.periodUsers = m.catalog, nil
+	p.shown = m.catalog
+	p.periodUsers = nil
 	if offer.CountsUsers != nil && isMidnight(o.Period.From) && offer.CountsUsers(o.Period.TimeRange) {
 		p.shown = withPeriodUsers(m.catalog)
 		p.periodUsers = onlyPeriodUsers(withPeriodUsers(slices.Concat(m.catalog, p.columns)))
@@ -149,7 +154,8 @@ type builder struct {
 // buildQuery sets m.query to request every KPI in catalog for the period, the previous period and
 // the chart.
 func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
-	m.Period, m.filter = o.Period, Pair{o.Bot, o.Channel}
+	m.Period = o.Period
+	m.filter = Pair{o.Bot, o.Channel}
 	m.query = Query{Period: o.Period.TimeRange, Previous: o.Period.Previous(o.Period.TimeRange), Filter: m.filter}
 	for _, by := range o.By {
 		switch by {
@@ -174,7 +180,8 @@ func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
 	m.query.Spans = append(m.query.Spans, m.spans...)
 	if o.ChartStep != "" {
 		m.ChartSpans, m.chartStep = o.Period.chartSpans(o.ChartStep)
-		m.query.Spans, m.query.ChartSpans = append(m.query.Spans, m.ChartSpans...), len(m.ChartSpans)
+		m.query.Spans = append(m.query.Spans, m.ChartSpans...)
+		m.query.ChartSpans = len(m.ChartSpans)
 	}
 	for i := range catalog {
 		for k := range catalog[i].KPIs {

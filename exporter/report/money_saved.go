@@ -78,12 +78,15 @@ func (r *Report) moneySaved() Table {
 		}
 		t.addComparison(name, &row)
 	}
-	chats, costs, own := r.totals(collectors.ChatsWithoutRecontact)[""], r.totals(collectors.Cost), r.value.Currency
+	chats := r.totals(collectors.ChatsWithoutRecontact)[""]
+	costs := r.totals(collectors.Cost)
+	own := r.value.Currency
 	maps.DeleteFunc(costs, func(_ string, v periodValues) bool { return v[1] == 0 && (missing || v[0] == 0) })
 	currencies := slices.Sorted(maps.Keys(costs))
 	foreign := slices.DeleteFunc(slices.Clone(currencies), func(c string) bool { return c == own })
 
-	counted, badlyRated := chats, periodValues{}
+	counted := chats
+	badlyRated := periodValues{}
 	for i, bad := range r.result.Summary.BadlyRated {
 		// A chat whose user came back has already been subtracted as a repeat contact.
 		counted[i], badlyRated[i] = max(0, chats[i]-bad.Closed+bad.CameBack), bad.Closed
@@ -133,12 +136,15 @@ func (r *Report) moneySavedNote(foreign []string) string {
 // formatWindow formats a whole number of minutes in the largest unit that divides it, such as "3 days" or "90 minutes".
 func formatWindow(window time.Duration) string {
 	const day = 24 * time.Hour
-	count, unit := window/time.Minute, "minute"
+	count := window / time.Minute
+	unit := "minute"
 	switch {
 	case window%day == 0:
-		count, unit = window/day, "day"
+		count = window / day
+		unit = "day"
 	case window%time.Hour == 0:
-		count, unit = window/time.Hour, "hour"
+		count = window / time.Hour
+		unit = "hour"
 	}
 	if count == 1 {
 		return "1 " + unit

@@ -82,7 +82,8 @@ func (o Options) catalog() []*collectors.Module {
 	for _, m := range catalog {
 		switch {
 		case o.headlines:
-			m.KPIs, m.Breakdowns = m.Headlines, nil
+			m.KPIs = m.Headlines
+			m.Breakdowns = nil
 		case o.Detailed:
 			m.KPIs = slices.Concat(m.KPIs, m.Details)
 		default:

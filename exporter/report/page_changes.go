@@ -53,7 +53,8 @@ func (b *pageBuilder) changeList(title, verdict string, group changeGroup) chang
 	for i := range group.changes {
 		c := &group.changes[i]
 		entry := changeEntry{Bot: c.bot(), Name: c.subject(), When: c.when, Change: newChangeView(&c.Row, verdict)}
-		entry.Value, entry.Previous = FormatValue(c.Unit, c.Value), FormatValue(c.Unit, c.Previous)
+		entry.Value = FormatValue(c.Unit, c.Value)
+		entry.Previous = FormatValue(c.Unit, c.Previous)
 		switch verdict {
 		case "worse":
 			entry.URL = cmp.Or(b.urlOfChart(c), b.urlOfFigure(c))

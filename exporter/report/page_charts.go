@@ -54,7 +54,8 @@ type mark struct {
 // chartValues returns the row's values over time, with NaN for each step that the source does not cover. It returns nil if there is
 // nothing to draw, because fewer than two values are known or all values are 0.
 func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float64) {
-	lowest, highest = math.Inf(1), math.Inf(-1)
+	lowest = math.Inf(1)
+	highest = math.Inf(-1)
 	known := 0
 	for i, v := range row.ChartValues {
 		span := r.ChartSpans[i]
@@ -63,7 +64,10 @@ func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float6
 			values = append(values, math.NaN())
 			continue
 		}
-		values, lowest, highest, known = append(values, v), min(lowest, v), max(highest, v), known+1
+		values = append(values, v)
+		lowest = min(lowest, v)
+		highest = max(highest, v)
+		known++
 	}
 	if known < 2 || lowest == 0 && highest == 0 {
 		return nil, 0, 0
@@ -87,7 +91,8 @@ func (r *Report) chart(row *Row) *chart {
 	if c.Bars {
 		lowest = min(lowest, 0)
 	} else if compared {
-		lowest, highest = min(lowest, row.Previous), max(highest, row.Previous)
+		lowest = min(lowest, row.Previous)
+		highest = max(highest, row.Previous)
 	}
 	ticks := axisTicks(row.Unit, lowest, highest)
 	y := func(v float64) float64 {
@@ -112,7 +117,8 @@ func (r *Report) chart(row *Row) *chart {
 		if !c.Bars && p.Known && i > 0 && c.Steps[i-1].Known {
 			c.Segments = append(c.Segments, segment{c.Steps[i-1], p})
 		}
-		if c.Steps = append(c.Steps, p); i%labelEvery == 0 {
+		c.Steps = append(c.Steps, p)
+		if i%labelEvery == 0 {
 			c.Dates = append(c.Dates, mark{p.X, r.ChartSpans[i].From.Format(r.stepLayouts().axis)})
 		}
 	}
@@ -202,7 +208,8 @@ func axisTicks(u collectors.Unit, lowest, highest float64) []float64 {
 		step = min(step, 1)
 	}
 	const roundingError = 1e-9 // must not add a tick
-	first, last := math.Floor(lowest/step+roundingError), math.Ceil(highest/step-roundingError)
+	first := math.Floor(lowest/step + roundingError)
+	last := math.Ceil(highest/step - roundingError)
 	if first == last && first > 0 { // Extend the axis downward, because a rate cannot exceed 100%.
 		first--
 	}
@@ -237,7 +244,8 @@ func formatCompact(v float64) string {
 	suffix := ""
 	for _, next := range []string{"k", "M", "G", "T"} {
 		if math.Abs(v) >= 999.5 {
-			v, suffix = v/1000, next
+			v /= 1000
+			suffix = next
 		}
 	}
 	return strconv.FormatFloat(v+0, 'g', 3, 64) + suffix
@@ -256,10 +264,12 @@ func (r *Report) sparkline(row *Row) *sparkline {
 	var lines []string
 	height := max(highest-lowest, minRelativeRange*math.Abs(highest))
 	for i, v := range values {
-		if lines = append(lines, r.stepText(row.Unit, i, v)); !isKnown(v) {
+		lines = append(lines, r.stepText(row.Unit, i, v))
+		if !isKnown(v) {
 			continue
 		}
-		x, y := 100*i/(len(values)-1), roundToTenth(10-16*(v-(lowest+highest)/2)/height)
+		x := 100 * i / (len(values) - 1)
+		y := roundToTenth(10 - 16*(v-(lowest+highest)/2)/height)
 		if i > 0 && isKnown(values[i-1]) {
 			fmt.Fprintf(&path, "L%d %g", x, y)
 		} else {

@@ -57,10 +57,13 @@ func (c Controls) view(selected timetext.TimeRange) *controlsView {
 	}
 	// A date field cannot hold a time of day or an invalid value, so such a selection stays in text fields.
 	if !selected.From.IsZero() && selected.From.Equal(startOf(selected.From, Day)) && selected.To.Equal(startOf(selected.To, Day)) {
-		v.FieldType, v.From, v.To = "date", selected.From.Format(time.DateOnly), startOfDate(selected.To, 0, -1).Format(time.DateOnly)
+		v.FieldType = "date"
+		v.From = selected.From.Format(time.DateOnly)
+		v.To = startOfDate(selected.To, 0, -1).Format(time.DateOnly)
 	}
 	for _, preset := range presets {
-		c.From, c.To = preset.from, preset.to
+		c.From = preset.from
+		c.To = preset.to
 		p, err := ParsePeriod(c.From, c.To, c.Now, c.Now.Location())
 		current := err == nil && p.requested.From.Equal(selected.From) && p.requested.To.Equal(selected.To)
 		v.Presets = append(v.Presets, link{Text: preset.name, URL: c.url(""), Current: current})

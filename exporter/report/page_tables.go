@@ -52,12 +52,14 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 	case len(t.Columns) > 4:
 		v.Width = "wide"
 	}
-	largest, leaders := make([]float64, len(t.Columns)), map[int]bool{}
+	largest := make([]float64, len(t.Columns))
+	leaders := map[int]bool{}
 	for column := range min(lastRanked+1, len(t.Columns)) {
 		leader := 0
 		for i, row := range rows {
 			if value := zeroIfUnknown(row[column].Value); value > largest[column] {
-				largest[column], leader = value, i
+				largest[column] = value
+				leader = i
 			}
 		}
 		leaders[leader] = true
@@ -82,7 +84,8 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 			}
 			view.Cells = append(view.Cells, c)
 		}
-		v.Rows, v.Expandable = append(v.Rows, view), v.Expandable || view.Folded
+		v.Rows = append(v.Rows, view)
+		v.Expandable = v.Expandable || view.Folded
 	}
 	for _, o := range t.Outliers {
 		v.Rows[o.Row].Cells[o.Column].Worse = true
@@ -95,7 +98,8 @@ func roundToTenth(v float64) float64 { return math.Round(10*v) / 10 }
 // inTable reports whether one of the tables shows the list to which the row belongs. Tables are never grouped, so they do
 // not replace the lists of a grouped report.
 func (r *Report) inTable(row *Row, tables []Table) bool {
-	module, k := r.moduleOf(row), r.kpiOf(row)
+	module := r.moduleOf(row)
+	k := r.kpiOf(row)
 	if k == nil || len(r.By) > 0 {
 		return false
 	}

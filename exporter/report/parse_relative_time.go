@@ -39,16 +39,19 @@ func parseRelative(text string, now time.Time) (timetext.TimeRange, bool) {
 		d, err := time.ParseDuration(strings.TrimPrefix(text, "-")) // such as 1.5h
 		return instant(now.Add(-d)), err == nil && d > 0 && text[0] != '+'
 	}
-	span, sign := instant(now), ""
+	span := instant(now)
+	sign := ""
 	for steps != "" {
 		m := operation.FindStringSubmatch(steps)
 		if len(m) == 0 || m[1] == "" && (m[2] == "" || sign == "" || sign == "/") {
 			return span, false
 		}
-		if steps = steps[len(m[0]):]; m[1] != "" {
+		steps = steps[len(m[0]):]
+		if m[1] != "" {
 			sign = m[1]
 		}
-		amount, unit := 1, m[3]
+		amount := 1
+		unit := m[3]
 		if m[2] != "" {
 			amount, _ = strconv.Atoi(m[2]) // Nine digits always fit.
 		}
@@ -90,7 +93,8 @@ func wholeUnit(t time.Time, unit string) timetext.TimeRange {
 	if seconds, ok := unitSeconds[unit]; ok {
 		// Truncate alone would ignore offsets such as +05:30.
 		_, east := t.Zone()
-		offset, length := time.Duration(east)*time.Second, time.Duration(seconds)*time.Second
+		offset := time.Duration(east) * time.Second
+		length := time.Duration(seconds) * time.Second
 		first := t.Add(offset).Truncate(length).Add(-offset)
 		return timetext.TimeRange{From: first, To: first.Add(length)}
 	}

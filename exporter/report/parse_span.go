@@ -72,7 +72,8 @@ func writtenSpan(text string, s timetext.Stamp, now time.Time) (timetext.TimeRan
 		if err != nil {
 			return timetext.TimeRange{}, err
 		}
-		candidates, latest = append(candidates, date), false
+		candidates = append(candidates, date)
+		latest = false
 	case s.Date[0] == 0:
 		for years := range 9 { // 29 February can be eight years ago.
 			candidates = append(candidates, [3]int{now.Year() - years, s.Date[1], s.Date[2]})
@@ -80,7 +81,8 @@ func writtenSpan(text string, s timetext.Stamp, now time.Time) (timetext.TimeRan
 	case s.Date[2] == 0:
 		return wholeStep(time.Date(s.Date[0], time.Month(s.Date[1]), 1, 12, 0, 0, 0, now.Location()), Month), nil
 	default:
-		candidates, latest = append(candidates, s.Date), false
+		candidates = append(candidates, s.Date)
+		latest = false
 	}
 	resolver := timetext.NewResolver(now.Location())
 	s.Order = timetext.YearFirst
@@ -128,7 +130,9 @@ func secondOccurrence(first time.Time) time.Time {
 
 // yearLastDate returns the year, month and day of a date such as 31/12/2026, unless it can be read as two different days.
 func yearLastDate(text string, s timetext.Stamp) ([3]int, error) {
-	a, b, year := s.Date[0], s.Date[1], s.Date[2]
+	a := s.Date[0]
+	b := s.Date[1]
+	year := s.Date[2]
 	switch {
 	case year < 100:
 		return [3]int{}, notATime(text)

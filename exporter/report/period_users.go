@@ -32,7 +32,8 @@ func withPeriodUsers(modules []*collectors.Module) (list []*collectors.Module) {
 	}
 	for _, original := range modules {
 		m := *original
-		m.KPIs, m.Breakdowns = slices.Clone(m.KPIs), slices.Clone(m.Breakdowns)
+		m.KPIs = slices.Clone(m.KPIs)
+		m.Breakdowns = slices.Clone(m.Breakdowns)
 		for i := range m.KPIs {
 			convert(&m.KPIs[i])
 		}

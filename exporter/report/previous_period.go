@@ -84,7 +84,8 @@ func (p Period) roundedTo(resolution time.Duration, dataEnd time.Time) Period {
 	if p.requested.To.Equal(p.To) {
 		p.requested.To = rounded.To
 	}
-	p.TimeRange, p.requested.From = rounded, rounded.From
+	p.TimeRange = rounded
+	p.requested.From = rounded.From
 	return p
 }
 

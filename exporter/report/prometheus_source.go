@@ -137,7 +137,8 @@ func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query,
 	for i := range q.KPIs {
 		wanted := len(q.spansOf(&q.KPIs[i]))
 		for _, r := range runs {
-			if r.indexes = slices.DeleteFunc(slices.Clone(r.indexes), func(span int) bool { return span >= wanted }); len(r.indexes) == 0 {
+			r.indexes = slices.DeleteFunc(slices.Clone(r.indexes), func(span int) bool { return span >= wanted })
+			if len(r.indexes) == 0 {
 				continue
 			}
 			if err := p.queryKPI(ctx, writer, q, i, r, a); err != nil {
@@ -164,8 +165,11 @@ func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, a *Result
 			return err
 		}
 		for _, v := range list {
-			id, name, bot := v.Metric.String(), string(v.Metric[model.AlertNameLabel]), string(v.Metric[model.LabelName(metric.Bot.Name)])
-			if a.RulesEvaluated = true; began {
+			id := v.Metric.String()
+			name := string(v.Metric[model.AlertNameLabel])
+			bot := string(v.Metric[model.LabelName(metric.Bot.Name)])
+			a.RulesEvaluated = true
+			if began {
 				times[id] = float64(v.Value)
 			} else if name != "" {
 				a.Alerts = append(a.Alerts, Alert{name, bot, times[id], float64(v.Value)})

@@ -42,7 +42,8 @@ func (p *Prometheus) runs(ctx context.Context, spans []timetext.TimeRange) ([]sp
 			continue
 		}
 		if n := len(list) - 1; n >= 0 {
-			last, length := &list[n], s.Length()
+			last := &list[n]
+			length := s.Length()
 			covered := time.Duration(len(last.indexes)) * length
 			if last.Length() == length && last.From.Add(covered).Equal(s.From) && covered < maxQueryRange {
 				last.indexes = append(last.indexes, i)

@@ -59,7 +59,8 @@ func (p *Prometheus) alertDates(ctx context.Context, s timetext.TimeRange, a *Re
 // the consecutive steps in which the result is positive.
 func (p *Prometheus) positiveSpans(ctx context.Context, text string, s timetext.TimeRange,
 	step time.Duration) (map[alertID][]timetext.TimeRange, error) {
-	found, chunk := map[alertID][]timetext.TimeRange{}, maxQueryRange/step*step
+	found := map[alertID][]timetext.TimeRange{}
+	chunk := maxQueryRange / step * step
 	for from := s.From.Add(step); !from.After(s.To); from = from.Add(chunk + step) {
 		matrix, err := p.queryRange(ctx, text, v1.Range{Start: from, End: from.Add(min(chunk, s.To.Sub(from)/step*step)), Step: step})
 		if err != nil {
@@ -68,7 +69,8 @@ func (p *Prometheus) positiveSpans(ctx context.Context, text string, s timetext.
 		for _, series := range matrix {
 			id := alertID{string(series.Metric[model.AlertNameLabel]), string(series.Metric[model.LabelName(metric.Bot.Name)])}
 			for _, v := range series.Values {
-				end, list := v.Timestamp.Time().In(s.From.Location()), found[id]
+				end := v.Timestamp.Time().In(s.From.Location())
+				list := found[id]
 				switch last := len(list) - 1; {
 				case !(v.Value > 0):
 				case last >= 0 && end.Sub(list[last].To) <= step:

@@ -221,7 +221,8 @@ func (r *Report) worstStep(k *kpiByBot, row, sample *Row) (worst *change) {
 		if math.IsNaN(row.Previous) {
 			step.Previous, stepSample.Previous = sum/total, total
 		}
-		sum, total = sum+v*n, total+n
+		sum += v * n
+		total += n
 		if significance := k.improvement(&step, &stepSample); significance <= lowest {
 			lowest = significance
 			span := r.ChartSpans[i]

@@ -20,7 +20,8 @@ func (*storedFamily) Start(int) int64                       { return 0 }
 // add adds a series and returns its value.
 func (f *storedFamily) add(labels []string) *history.Value {
 	v := new(history.Value)
-	f.labels, f.values = append(f.labels, labels), append(f.values, v)
+	f.labels = append(f.labels, labels)
+	f.values = append(f.values, v)
 	return v
 }
 

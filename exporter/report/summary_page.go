@@ -39,7 +39,8 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 			}
 			if isTested(k) {
 				cases := collectors.Number(k.Name, "", k.Denominator)
-				cases.GroupBy, cases.NoDirection = k.GroupBy, k.NoDirection
+				cases.GroupBy = k.GroupBy
+				cases.NoDirection = k.NoDirection
 				m.KPIs = append(m.KPIs, cases)
 			}
 		}
@@ -110,12 +111,15 @@ func (r *Report) summary() summary {
 // It lists at most maxLines bots, busiest first.
 func (r *Report) botTable(maxLines int) Table {
 	t := Table{Title: "Bots", Columns: []TableColumn{{Name: "Name", IsText: true}}, ofBots: true}
-	size, lines := map[string]float64{}, map[string][]Cell{}
+	size := map[string]float64{}
+	lines := map[string][]Cell{}
 	for i := range r.perBot {
 		k := &r.perBot[i]
-		name, primary := k.Name, k.Primary
+		name := k.Name
+		primary := k.Primary
 		if len(k.rows) > 0 {
-			name, primary = k.rows[0].KPI, k.rows[0].primary
+			name = k.rows[0].KPI
+			primary = k.rows[0].primary
 		}
 		if !primary || r.omitsMainKPI(&k.KPI) {
 			continue

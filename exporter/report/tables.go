@@ -146,7 +146,8 @@ func (r gridRow) hasData() bool {
 // grid returns the values of a breakdown whose first column is the KPI with the given index in
 // m.query.KPIs. groups lists the label values that each of its columns has a value for.
 func (m *builder) grid(b *collectors.Breakdown, firstKPI int, groups [][]string) *grid {
-	g, n := &grid{Breakdown: b}, len(b.Dimensions)
+	g := &grid{Breakdown: b}
+	n := len(b.Dimensions)
 	for _, d := range b.Dimensions {
 		g.labels = append(g.labels, d.Label)
 	}
@@ -213,7 +214,8 @@ func (g *grid) table(module string) Table {
 		_, ranked := g.totals()
 		t.unranked = ranked == 0
 		shown := min(len(g.rows), maxTableRows)
-		t.Outliers, g.rows = g.outliers(shown), g.rows[:shown]
+		t.Outliers = g.outliers(shown)
+		g.rows = g.rows[:shown]
 	}
 	if g.Share.Heading != "" {
 		g.addShare()

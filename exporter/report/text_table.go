@@ -90,7 +90,8 @@ func (s *summary) asTables() (list []Table) {
 			return
 		}
 		t := comparisonTable(title, true)
-		t.Note, t.fixedOrder = group.note, true
+		t.Note = group.note
+		t.fixedOrder = true
 		for i := range group.changes {
 			t.addComparison(group.changes[i].describe(), &group.changes[i].Row)
 		}

@@ -242,9 +242,11 @@ func (r *Report) rowsByKPI() (list [][]Row) {
 			n = len(rest)
 		}
 		rows := rest[:n]
-		if rest = rest[n:]; !slices.ContainsFunc(rows, func(row Row) bool { return !row.unknown() }) {
+		rest = rest[n:]
+		if !slices.ContainsFunc(rows, func(row Row) bool { return !row.unknown() }) {
 			row := rows[0]
-			row.Item, row.Group = "", nil
+			row.Item = ""
+			row.Group = nil
 			rows = []Row{row}
 		}
 		list = append(list, rows)

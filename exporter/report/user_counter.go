@@ -102,7 +102,8 @@ func (c *userCounter) spansOn(date session.Date) []*userSpan {
 		}
 		c.byDate[date] = list
 	}
-	c.lastDate, c.lastSpans = date, list
+	c.lastDate = date
+	c.lastSpans = list
 	return list
 }
 

@@ -122,7 +122,8 @@ func busiest(n int, of func(int) average) (index int, highest average) {
 	highest = average{messages: math.NaN()}
 	for i := range n {
 		if a := of(i); cmp.Less(highest.messages, a.messages) {
-			index, highest = i, a
+			index = i
+			highest = a
 		}
 	}
 	return index, highest

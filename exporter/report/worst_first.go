@@ -28,7 +28,8 @@ func (g *grid) totals() (sum, total float64) {
 	rate, cases := g.Ranking()
 	for _, r := range g.rows {
 		if v, n := r.values[rate], r.values[cases]; isKnown(v * n) {
-			sum, total = sum+v*n, total+n
+			sum += v * n
+			total += n
 		}
 	}
 	return sum, total

@@ -160,7 +160,8 @@ func (s *sample) find(id uint64, at int64) int {
 		return -1
 	}
 	s.ids[i], s.users[i], s.chats[i] = id, 0, chat{added: at, firstTurn: s.userMessages}
-	s.size, s.next = max(s.size, i+1), (i+1)%sampleSize
+	s.size = max(s.size, i+1)
+	s.next = (i + 1) % sampleSize
 	return i
 }
 
@@ -169,9 +170,14 @@ func (s *sample) observeUser(i int, user uint64, at int64) Problems {
 	c := &s.chats[i]
 	previousTurn := c.lastTurn
 	resumed := s.users[i] == user && within(at, c.userWrote, activeWindow)
-	s.users[i], c.userWrote, c.lastTurn = user, at, s.userMessages
+	s.users[i] = user
+	c.userWrote = at
+	c.lastTurn = s.userMessages
 	c.interleaved = c.interleaved && resumed
-	total, today, active, interleaved := 0, 0, 0, 0
+	total := 0
+	today := 0
+	active := 0
+	interleaved := 0
 	for j, other := range s.users[:s.size] {
 		if other != user {
 			continue

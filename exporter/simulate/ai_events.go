@@ -31,7 +31,9 @@ func (a *aiState) isNext(chats taskQueue) bool {
 func (s *Simulator) popAIEvent() {
 	due := s.ai.queue.pop()
 	r := s.ai.pending.remove(due.index)
-	s.now, s.e, s.user = due.at, r.event, r.user
+	s.now = due.at
+	s.e = r.event
+	s.user = r.user
 }
 
 // scheduleAIEvent schedules e as an event of the chat that happens after delay.
@@ -39,11 +41,16 @@ func (s *Simulator) scheduleAIEvent(c *chat, delay int64, e event.Event) {
 	if s.cfg.NoAI {
 		return
 	}
-	e.ID, e.Source, e.Bot, e.Channel, e.Chat = s.ai.ids.new(), c.botChannel.source, c.botChannel.bot, channels[c.botChannel.channel].name, c.id
+	e.ID = s.ai.ids.new()
+	e.Source = c.botChannel.source
+	e.Bot = c.botChannel.bot
+	e.Channel = channels[c.botChannel.channel].name
+	e.Chat = c.id
 	if c.test {
 		e.Env = "test"
 	}
-	e.HasTime, e.Time = true, s.now+delay
+	e.HasTime = true
+	e.Time = s.now + delay
 	s.ai.queue.push(task{s.now + delay + 1e6*(2+int64(10*s.ai.ExpFloat64())), s.ai.pending.put(&aiEvent{e, c.user})})
 }
 
@@ -59,7 +66,8 @@ const (
 // prepareReply schedules the guardrail checks, tool calls and LLM calls that precede a bot reply.
 // The left argument is the time until the reply, in nanoseconds.
 func (s *Simulator) prepareReply(c *chat, left int64) {
-	d, t := s.ai.rng, c.topic
+	d := s.ai.rng
+	t := c.topic
 	now := left / 50
 	if t.model != nil && d.chance(guardShare) {
 		s.checkGuardrail(c, now, "prompt_injection", event.InputSide)
@@ -173,7 +181,8 @@ func (s *Simulator) isProviderDown(r Role, at time.Time) bool {
 	const period = 12 * 3600
 	now := uint64(at.Unix())
 	draw := mix(mix(s.cfg.Seed+uint64(r)) + now/period)
-	begin, length := draw%(11*3600), 600+draw>>32%900
+	begin := draw % (11 * 3600)
+	length := 600 + draw>>32%900
 	into := now % period
 	return begin <= into && into < begin+length
 }

@@ -48,6 +48,8 @@ func (s *Simulator) applyBadReleases(c *chat) {
 		return r.Bot == c.botChannel.bot && r.Tool == c.topic.tool && r.At.UnixNano() <= s.now && s.now < r.Rollback.UnixNano()
 	}) && s.chance(brokenToolShare)
 	if c.toolBroken && !c.requested && s.chance(brokenHandoverShare) {
-		c.handoverTurn, c.cause, c.via = c.turn, event.CauseAfterFallback, event.ViaTakeover
+		c.handoverTurn = c.turn
+		c.cause = event.CauseAfterFallback
+		c.via = event.ViaTakeover
 	}
 }

@@ -117,13 +117,15 @@ func (s *Simulator) startChat(l *botChannel) int32 {
 	}
 	s.plan(c)
 	if s.chance(channels[l.channel].nudges) {
-		c.next, c.implicit = stepOutreach, true
+		c.next = stepOutreach
+		c.implicit = true
 		return index
 	}
 	s.assignQuickReturn(c)
 	switch {
 	case l.channel == whatsapp && s.chance(0.4):
-		c.next, c.implicit = stepUserMessage, true
+		c.next = stepUserMessage
+		c.implicit = true
 	case l.channel == web && s.chance(tabShare):
 		s.secondTab(index)
 	}
@@ -134,7 +136,8 @@ func (s *Simulator) startChat(l *botChannel) int32 {
 // pointers to chats.
 func (s *Simulator) allocChat() (index int32) {
 	if n := len(s.free); n > 0 {
-		index, s.free = s.free[n-1], s.free[:n-1]
+		index = s.free[n-1]
+		s.free = s.free[:n-1]
 		return index
 	}
 	s.chats = append(s.chats, chat{})

@@ -52,7 +52,8 @@ func (s *Simulator) step(c *chat) int64 {
 	case stepOperatorMessage:
 		return s.operatorMessage(c)
 	case stepConvert:
-		e.Kind, e.Key = event.Custom, c.topic.conversion
+		e.Kind = event.Custom
+		e.Key = c.topic.conversion
 		return s.finish(c, stepOfferSurvey)
 	case stepOfferSurvey:
 		e.Kind = event.CSATOffered
@@ -148,7 +149,8 @@ func (s *Simulator) latency(c *chat) int64 {
 func (s *Simulator) userMessage(c *chat) int64 {
 	e := &s.e
 	e.Kind, e.Message, e.User = event.MessageUser, s.messageIDs.new(), c.user
-	e.Input, c.input = c.input, event.InputText
+	e.Input = c.input
+	c.input = event.InputText
 	if e.Input == event.InputText {
 		e.Input = event.Input(1 + s.pick(channels[c.botChannel.channel].inputs))
 	}
@@ -214,7 +216,8 @@ func (s *Simulator) botReply(c *chat) int64 {
 	if c.replyFailed {
 		c.fallbacks++
 	}
-	if e.Reviewable = c.botChannel.channel != voice && s.chance(0.8); e.Reviewable {
+	e.Reviewable = c.botChannel.channel != voice && s.chance(0.8)
+	if e.Reviewable {
 		c.newest = (c.newest + 1) % len(c.replies)
 		c.replies[c.newest] = ratableReply{id: e.Message, agent: &c.topic.agent, fallback: c.replyFailed}
 		c.willRate = c.ratesReplies && s.chance(0.55)

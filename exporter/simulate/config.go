@@ -98,7 +98,10 @@ func (r Role) behavior() Behavior {
 		FallbackShare: 0.09, Latency: 1, SilentShare: 0.22, PositiveShare: 0.80, CSATMean: 4.1, ModelErrorShare: 0.008,
 	}
 	if r == Bank {
-		b.HandoverShare, b.OperatorWait, b.FallbackShare, b.CSATMean = 0.15, 70, 0.07, 3.9
+		b.HandoverShare = 0.15
+		b.OperatorWait = 70
+		b.FallbackShare = 0.07
+		b.CSATMean = 3.9
 	}
 	return b
 }

@@ -12,7 +12,8 @@ func (s *Simulator) staffed(l *botChannel) bool {
 	if s.cfg.Flat {
 		return true
 	}
-	shift, hour := shifts[l.role], s.currentTime().In(s.cfg.Location).Hour()
+	shift := shifts[l.role]
+	hour := s.currentTime().In(s.cfg.Location).Hour()
 	return shift[0] <= hour && hour < shift[1]
 }
 
@@ -38,7 +39,8 @@ func (s *Simulator) startHandover(c *chat) int64 {
 
 func (s *Simulator) requestHandover(c *chat) int64 {
 	e := &s.e
-	e.Kind, e.Via = event.HandoverRequested, c.via
+	e.Kind = event.HandoverRequested
+	e.Via = c.via
 	if !c.requested && !c.echo && s.chance(0.7) { // otherwise the exporter infers the cause
 		e.Cause = c.cause
 	}
@@ -50,7 +52,8 @@ func (s *Simulator) requestHandover(c *chat) int64 {
 		c.topic = &ticketDesk
 		return s.then(c, stepReply, s.latency(c))
 	case !s.staffed(c.botChannel) || !s.chance(b.AcceptShare):
-		c.ignored, c.replyFailed = true, true
+		c.ignored = true
+		c.replyFailed = true
 	case s.chance(b.SlowShare):
 		return s.then(c, stepAcceptHandover, s.between(30*60, 60*60))
 	default:
@@ -68,7 +71,9 @@ func (s *Simulator) requestHandover(c *chat) int64 {
 
 // takeOver hands the chat to a human agent, with or without a request.
 func (s *Simulator) takeOver(c *chat) {
-	c.human, c.ignored, c.replyFailed = true, false, false
+	c.human = true
+	c.ignored = false
+	c.replyFailed = false
 	c.agentMessages = 1 + s.IntN(4)
 	took := s.ai.wait(1.5, 0.3)
 	s.scheduleAIEvent(c, took, summarizer.successfulCall(s.ai.rng, took))

@@ -63,7 +63,8 @@ func (m *model) successfulCall(d rng, took int64) event.Event {
 		t.Input = 8 + uint64(20*d.ExpFloat64())
 	default:
 		first := int64(float64(took) * (0.15 + 0.25*d.Float64()))
-		e.HasFirstChunk, e.FirstChunk = true, uint64(first)
+		e.HasFirstChunk = true
+		e.FirstChunk = uint64(first)
 		t.Output = 1 + uint64(m.speed*float64(took-first)/float64(second))
 		t.Input = 700 + uint64(900*math.Exp(0.6*d.NormFloat64()))
 		switch instructions := t.Input * 6 / 10; d.pickOfThree(0.6, 0.1) { // the system prompt repeats, so it is often cached
@@ -76,6 +77,7 @@ func (m *model) successfulCall(d rng, took int64) event.Event {
 			t.Reasoning = t.Output / 3
 		}
 	}
-	e.HasCost, e.Cost = true, uint64(math.Round(1000*(m.input*(float64(t.Input)-0.9*float64(t.CacheRead))+m.output*float64(t.Output))))
+	e.HasCost = true
+	e.Cost = uint64(math.Round(1000 * (m.input*(float64(t.Input)-0.9*float64(t.CacheRead)) + m.output*float64(t.Output))))
 	return e
 }

@@ -36,7 +36,8 @@ func SubjectsLike(pattern string) (func(bot, channel string) string, error) {
 			"bot and the channel", pattern)
 	}
 	return func(bot, channel string) string {
-		out, fill := slices.Clone(tokens), []string{event.SubjectToken(bot), event.SubjectToken(channel)}
+		out := slices.Clone(tokens)
+		fill := []string{event.SubjectToken(bot), event.SubjectToken(channel)}
 		for i, t := range out {
 			switch t {
 			case "*":

@@ -36,7 +36,8 @@ func (s *Simulator) deliver(c *chat) (delay int64, delivered bool) {
 	c.timestamps.coarsen(&s.e)
 	switch {
 	case o.held > 0:
-		o.nextDelivered, o.nextDelay = true, delay
+		o.nextDelivered = true
+		o.nextDelay = delay
 		return min(s.wait(0.8, 0.8), maxReorderDelay), true
 	case s.shouldReorder(c, delay):
 		o.held = s.held.put(&s.e) + 1
@@ -91,7 +92,8 @@ func (h *slab[T]) remove(i int32) T {
 // not have to buffer events.
 func (s *Simulator) storedTime() time.Time {
 	at := s.now
-	every, length := int64(s.cfg.OutageEvery), int64(s.cfg.OutageLength)
+	every := int64(s.cfg.OutageEvery)
+	length := int64(s.cfg.OutageLength)
 	if since := at - s.cfg.Start.UnixNano(); every > 0 && since >= every {
 		at = max(at, at-since%every+length)
 	}

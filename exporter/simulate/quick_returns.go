@@ -34,7 +34,9 @@ func (s *Simulator) assignQuickReturn(c *chat) {
 	for len(r.queue) > 0 && r.queue[0].at <= s.now {
 		due := r.queue.pop()
 		if u := r.users.remove(due.index); s.now-due.at <= maxReturnDelay {
-			c.user, c.language, c.device = u.id, u.language, u.device
+			c.user = u.id
+			c.language = u.language
+			c.device = u.device
 			return
 		}
 	}

@@ -106,7 +106,8 @@ var scores = func() (table [81]distribution) {
 		return w, mean / sum
 	}
 	for i := range table {
-		low, high := -20.0, 20.0
+		low := -20.0
+		high := 20.0
 		for range 50 {
 			if _, mean := tilt((low + high) / 2); mean < 1+float64(i)/20 {
 				low = (low + high) / 2

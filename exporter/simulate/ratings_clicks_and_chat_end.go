@@ -26,7 +26,9 @@ func (s *Simulator) rateReply(c *chat) int64 {
 		rating = event.Withdrawn
 	}
 	l.rating = rating
-	e.Kind, e.Message, e.Rating = event.FeedbackGiven, l.id, rating
+	e.Kind = event.FeedbackGiven
+	e.Message = l.id
+	e.Rating = rating
 	if s.chance(0.6) {
 		e.Agent = *l.agent
 	}
@@ -54,9 +56,13 @@ func (s *Simulator) pickRatedReply(c *chat) (l *ratableReply) {
 }
 
 func (s *Simulator) click(c *chat) int64 {
-	e, el := &s.e, c.chosen
+	e := &s.e
+	el := c.chosen
 	e.Kind = event.ElementClicked
-	e.Element, e.Title, e.Target, e.Destination = el.kind, el.title, el.target, el.destination
+	e.Element = el.kind
+	e.Title = el.title
+	e.Target = el.target
+	e.Destination = el.destination
 	switch {
 	case c.handoverDue():
 		e.Operator = el == &operatorButton
@@ -117,9 +123,13 @@ func (s *Simulator) submitSurvey(c *chat) int64 {
 		score++
 	}
 	c.surveyScore = score
-	s.e.Kind, s.e.Score, s.e.Scale, s.e.User = event.CSATSubmitted, uint8(score), event.DefaultScale, c.user
+	s.e.Kind = event.CSATSubmitted
+	s.e.Score = uint8(score)
+	s.e.Scale = event.DefaultScale
+	s.e.User = c.user
 	if c.botChannel.role == Bank { // the bank's survey uses a scale from 0 to 10
-		s.e.Score, s.e.Scale = [...]uint8{1, 4, 6, 8, 11}[score-1], 11
+		s.e.Score = [...]uint8{1, 4, 6, 8, 11}[score-1]
+		s.e.Scale = 11
 	}
 	switch {
 	case c.next == stepLateSurvey:
@@ -173,7 +183,10 @@ func (s *Simulator) deliverLateEvent(c *chat) int64 {
 	s.late = c.lag
 	s.e.User = c.user
 	if l := &c.replies[c.newest]; l.id != "" && l.rating == event.Unrated {
-		s.e.Kind, s.e.Message, s.e.Rating, s.e.Agent = event.FeedbackGiven, l.id, event.Positive, *l.agent
+		s.e.Kind = event.FeedbackGiven
+		s.e.Message = l.id
+		s.e.Rating = event.Positive
+		s.e.Agent = *l.agent
 	} else {
 		s.e.Kind, s.e.Message, s.e.Input = event.MessageUser, s.messageIDs.new(), event.InputText
 	}

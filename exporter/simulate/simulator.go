@@ -116,7 +116,8 @@ func (s *Simulator) Until(end time.Time) iter.Seq2[time.Time, *event.Event] {
 // simulated time on. The rate no longer follows the daily and weekly pattern. Open chats continue.
 func (s *Simulator) SetSteadyRate(chatsPerHour float64) {
 	tasks := s.queue
-	s.queue, s.steady = nil, true
+	s.queue = nil
+	s.steady = true
 	for _, t := range tasks {
 		if t.index >= 0 {
 			s.queue.push(t)
@@ -193,7 +194,8 @@ func (s *Simulator) stamp(c *chat) {
 		s.e.Env = "test"
 	}
 	if s.late > 0 {
-		s.e.Time, s.late = s.now-s.late, 0
+		s.e.Time = s.now - s.late
+		s.late = 0
 		return
 	}
 	happened := s.now - 1e6*(2+int64(10*s.ExpFloat64()))

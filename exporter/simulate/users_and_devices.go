@@ -62,7 +62,8 @@ func (v *device) addTo(e *event.Event, asUserAgent bool) {
 		e.UserAgent = v.userAgent
 		return
 	}
-	e.Device, e.Browser = v.kind, v.browser
+	e.Device = v.kind
+	e.Browser = v.browser
 }
 
 // devices lists the devices for each channel. The names must be spelled as the exporter derives

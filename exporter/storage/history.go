@@ -115,7 +115,9 @@ func LoadHistory(dir string) (*History, error) {
 		return nil, err
 	}
 	// The checkpoint is read first, because a day leaves the checkpoints only after it has been stored.
-	h, section, err := &History{}, collectors.RawSection{}, exporter.ErrNoCheckpoint
+	h := &History{}
+	section := collectors.RawSection{}
+	err = exporter.ErrNoCheckpoint
 	for i := 0; i < len(paths) && err != nil; i++ {
 		h.Checkpoint, section, err = readSection(paths[i], history.SectionName)
 	}

@@ -73,7 +73,8 @@ func (info *Info) read(f File) error {
 
 func (info *Info) fill(f io.ReaderAt) error {
 	version, header, _, err := parseHeader(f, info.Size)
-	if info.Version = version; err != nil {
+	info.Version = version
+	if err != nil {
 		return err
 	}
 	info.Header = *header

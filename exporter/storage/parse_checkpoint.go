@@ -45,7 +45,8 @@ func parse(r io.ReaderAt, size int64) (*layout, error) {
 	if err != nil {
 		return nil, err
 	}
-	tableSize, total := binary.LittleEndian.Uint64(trailer), binary.LittleEndian.Uint64(trailer[8:])
+	tableSize := binary.LittleEndian.Uint64(trailer)
+	total := binary.LittleEndian.Uint64(trailer[8:])
 	if total != uint64(size) {
 		return nil, damage(Truncated, "the file size of %d bytes does not match the size recorded in the file", size)
 	}
@@ -101,9 +102,11 @@ func parseHeader(r io.ReaderAt, size int64) (version uint32, h *exporter.Checkpo
 }
 
 func decodeHeader(version uint32, b []byte) (*exporter.Checkpoint, error) {
-	r, h := codec.NewReader(b), &exporter.Checkpoint{}
+	r := codec.NewReader(b)
+	h := &exporter.Checkpoint{}
 	h.Stream = r.String()
-	sec, nsec := r.Int(), r.Uint()
+	sec := r.Int()
+	nsec := r.Uint()
 	h.Created = time.Unix(sec, int64(nsec%1e9)).UTC()
 	for range r.Len(1) {
 		h.Subjects = append(h.Subjects, r.String())
@@ -142,7 +145,8 @@ func readHistory(r *codec.Reader) (list []stream.Applied) {
 			r.Fail()
 			return nil
 		}
-		list, last = append(list, a), a
+		list = append(list, a)
+		last = a
 	}
 	return list
 }
@@ -161,7 +165,8 @@ func parseTable(b []byte, off, available int64) ([]sectionEntry, error) {
 		}
 		names[p.name] = true
 		p.size = int64(size)
-		off, available = off+p.size, available-p.size
+		off += p.size
+		available -= p.size
 		list = append(list, p)
 	}
 	if err := r.Close(); err != nil || available != 0 {

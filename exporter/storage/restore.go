@@ -22,7 +22,8 @@ func Restore(dir, name string, from io.Reader, skipped func(error)) (string, err
 	if err != nil {
 		return "", fmt.Errorf("failed to restore %s: %w", name, err)
 	}
-	b, key := backup.checkpoint, backup.key
+	b := backup.checkpoint
+	key := backup.key
 	c, err := decode(b)
 	if err != nil {
 		return "", fmt.Errorf("failed to restore checkpoint: %w", withPath(name, err))
@@ -106,7 +107,8 @@ func fromArchive(from io.Reader) (backup backupContents, err error) {
 	in := bufio.NewReader(from)
 	peeked, _ := in.Peek(len(magic))
 	start := string(peeked)
-	if backup, err = readArchive(in); err == nil {
+	backup, err = readArchive(in)
+	if err == nil {
 		return backup, nil
 	}
 	for _, format := range compressionFormats {

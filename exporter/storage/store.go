@@ -191,7 +191,8 @@ func (s *Store) RemoveOlder() error {
 		}
 	}
 	s.gens = []generation{s.gens[kept]}
-	if s.trash = remove(s.cfg.FS, s.trash); len(s.trash) > 0 {
+	s.trash = remove(s.cfg.FS, s.trash)
+	if len(s.trash) > 0 {
 		return fmt.Errorf("cannot remove old checkpoint files (%d left), starting with %s", len(s.trash), s.trash[0])
 	}
 	if err := s.cfg.FS.SyncDir(s.cfg.Dir); err != nil {

@@ -60,7 +60,8 @@ func ScanNumber(text string) (Number, bool) {
 	for i := range point {
 		n.Whole = n.Whole*10 + digit(i)
 	}
-	if n.Decimals = len(whole) + len(fraction) - point; n.Decimals > 0 {
+	n.Decimals = len(whole) + len(fraction) - point
+	if n.Decimals > 0 {
 		for i := range 9 {
 			n.Billionths = n.Billionths*10 + digit(point+i)
 		}

@@ -52,11 +52,17 @@ func (s *Stamp) Civil(order Order) (year int, month time.Month, day int, ok bool
 	var m int
 	switch order {
 	case DayFirst:
-		day, m, year = s.Date[0], s.Date[1], s.Date[2]
+		day = s.Date[0]
+		m = s.Date[1]
+		year = s.Date[2]
 	case MonthFirst:
-		m, day, year = s.Date[0], s.Date[1], s.Date[2]
+		m = s.Date[0]
+		day = s.Date[1]
+		year = s.Date[2]
 	case YearFirst:
-		year, m, day = s.Date[0], s.Date[1], s.Date[2]
+		year = s.Date[0]
+		m = s.Date[1]
+		day = s.Date[2]
 	}
 	if s.Order == Unknown && year < 100 {
 		year = fullYear(year)
@@ -86,7 +92,8 @@ func Scan(text string) (Stamp, bool) {
 	}
 	s := scanner{rest: text}
 	if s.isoPrefix() && s.rest == "Z" {
-		s.rest, s.HasOffset = "", true
+		s.rest = ""
+		s.HasOffset = true
 	}
 	for s.rest != "" {
 		if !s.next() {
@@ -124,11 +131,17 @@ func (s *scanner) isoPrefix() bool {
 		valid = valid && isDigit(t[i]) && isDigit(t[i+1])
 		return int(t[i]-'0')*10 + int(t[i+1]-'0')
 	}
-	date, hours, minutes, seconds := [3]int{pair(0)*100 + pair(2), pair(5), pair(8)}, pair(11), pair(14), pair(17)
+	date := [3]int{pair(0)*100 + pair(2), pair(5), pair(8)}
+	hours := pair(11)
+	minutes := pair(14)
+	seconds := pair(17)
 	if !valid || hours > 23 || minutes > 59 || seconds > 59 {
 		return false
 	}
-	s.Date, s.widths, s.numbers, s.rest = date, [3]int{4, 2, 2}, 3, t[length:]
+	s.Date = date
+	s.widths = [3]int{4, 2, 2}
+	s.numbers = 3
+	s.rest = t[length:]
 	return s.setClock(hours, minutes, seconds, s.fraction())
 }
 
@@ -192,7 +205,9 @@ func (s *scanner) number() bool {
 	n, width := s.digits(8)
 	switch {
 	case width == 8 && s.numbers == 0:
-		s.Date, s.widths, s.numbers = [3]int{n / 10000, n / 100 % 100, n % 100}, [3]int{4, 2, 2}, 3
+		s.Date = [3]int{n / 10000, n / 100 % 100, n % 100}
+		s.widths = [3]int{4, 2, 2}
+		s.numbers = 3
 		return true
 	case width <= 2 && s.accept(':'):
 		return s.clock(n, ':')
@@ -242,7 +257,8 @@ func (s *scanner) fraction() time.Duration {
 func (s *scanner) setClock(hour, minute, second int, fraction time.Duration) bool {
 	repeated := s.HasClock
 	s.beforeClock = s.numbers
-	s.Clock, s.HasClock = time.Duration(hour*3600+minute*60+second)*time.Second+fraction, true
+	s.Clock = time.Duration(hour*3600+minute*60+second)*time.Second + fraction
+	s.HasClock = true
 	// ISO 8601 allows a leap second, and 24:00 for the end of a day.
 	return !repeated && minute < 60 && second <= 60 && s.Clock <= 24*time.Hour
 }
@@ -259,7 +275,8 @@ func (s *scanner) offset() bool {
 	case width > 2:
 		return false
 	case s.accept(':'):
-		if minutes, width = s.digits(3); width != 2 {
+		minutes, width = s.digits(3)
+		if width != 2 {
 			return false
 		}
 	}
@@ -269,7 +286,8 @@ func (s *scanner) offset() bool {
 	}
 	// Go prints the offset twice for a zone without an abbreviation.
 	conflict := s.HasOffset && s.Offset != offset
-	s.Offset, s.HasOffset = offset, true
+	s.Offset = offset
+	s.HasOffset = true
 	return !conflict && hours <= 18 && minutes < 60
 }
 
@@ -292,11 +310,14 @@ func (s *scanner) finishDate() bool {
 	if s.mar && s.numbers == 3 {
 		s.month = 0
 	}
-	d, long := s.Date, [3]bool{s.widths[0] == 4, s.widths[1] == 4, s.widths[2] == 4}
-	s.HasDate, s.Order = true, YearFirst
+	d := s.Date
+	long := [3]bool{s.widths[0] == 4, s.widths[1] == 4, s.widths[2] == 4}
+	s.HasDate = true
+	s.Order = YearFirst
 	switch {
 	case s.month == 0 && s.numbers == 0:
-		s.HasDate, s.Order = false, Unknown
+		s.HasDate = false
+		s.Order = Unknown
 	case s.month == 0:
 		if !long[0] {
 			s.Order = Unknown

@@ -10,7 +10,8 @@ func (r TimeRange) Length() time.Duration { return r.To.Sub(r.From).Round(time.S
 
 // Since returns the part of r from t on. The result is empty if r ends before t.
 func (r TimeRange) Since(t time.Time) TimeRange {
-	if t = t.In(r.From.Location()); r.From.Before(t) {
+	t = t.In(r.From.Location())
+	if r.From.Before(t) {
 		r.From = t
 	}
 	if r.To.Before(r.From) {

@@ -110,13 +110,15 @@ func (s *scanner) zoneName(end int) bool {
 		return false
 	}
 	if strings.HasPrefix(s.rest[end:], "/") {
-		if end = strings.IndexAny(s.rest, " ,)]"); end < 0 {
+		end = strings.IndexAny(s.rest, " ,)]")
+		if end < 0 {
 			end = len(s.rest)
 		}
 	} else if !isAbbreviation(s.rest[:end]) {
 		return false
 	}
-	s.Zone, s.rest = s.rest[:end], s.rest[end:]
+	s.Zone = s.rest[:end]
+	s.rest = s.rest[end:]
 	return true
 }
 

@@ -72,7 +72,8 @@ func (b *Board) Reports(now time.Time) []Report {
 	var newest int64 // when the newest service appeared
 	for service, summaries := range byService {
 		r := Report{Summary: merge(summaries), sendsChatEvents: b.chatEvents.Peek(service)}
-		reports, newest = append(reports, r), max(newest, r.FirstSeen)
+		reports = append(reports, r)
+		newest = max(newest, r.FirstSeen)
 	}
 	// Naming a service makes it a new service. An unnamed service that fell silent before another appeared is therefore taken as fixed.
 	reports = slices.DeleteFunc(reports, func(r Report) bool { return r.unnamed() && r.LastSeen < newest })

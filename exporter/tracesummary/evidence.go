@@ -46,7 +46,9 @@ type Evidence struct {
 
 // Add records a result.
 func (e *Evidence) Add(failed bool, at int64) {
-	e.Failures, e.Results, e.Last = e.Failures<<1, min(e.Results+1, historyLength), at
+	e.Failures <<= 1
+	e.Results = min(e.Results+1, historyLength)
+	e.Last = at
 	if failed {
 		e.Failures |= 1
 	} else {
@@ -67,7 +69,8 @@ func (e Evidence) merge(o Evidence) Evidence {
 	if o.Last >= e.Last {
 		e, o = o, e
 	}
-	e.LastPass, e.Settled = max(e.LastPass, o.LastPass), e.Settled || o.Settled
+	e.LastPass = max(e.LastPass, o.LastPass)
+	e.Settled = e.Settled || o.Settled
 	return e
 }
 
@@ -94,10 +97,12 @@ func (e Evidence) oftenFails() bool {
 	if failures == 0 || 4*failures < int(e.Results) || failures == 1 && e.Results > 1 {
 		return false
 	}
-	current, longest := bits.TrailingZeros64(e.Failures), 0
+	current := bits.TrailingZeros64(e.Failures)
+	longest := 0
 	for rest := e.Failures >> current >> 1; rest != 0; {
 		run := bits.TrailingZeros64(rest)
-		longest, rest = max(longest, run), rest>>run>>1
+		longest = max(longest, run)
+		rest = rest >> run >> 1
 	}
 	return current <= 2*longest
 }

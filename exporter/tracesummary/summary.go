@@ -110,7 +110,9 @@ func merge(summaries []Summary) Summary {
 	all := Summary{Service: summaries[0].Service, FirstSeen: summaries[0].FirstSeen, Evidence: map[Check]Evidence{}}
 	for i := range summaries {
 		s := &summaries[i]
-		all.FirstSeen, all.LastSeen, all.ChatMode = min(all.FirstSeen, s.FirstSeen), s.LastSeen, s.ChatMode
+		all.FirstSeen = min(all.FirstSeen, s.FirstSeen)
+		all.LastSeen = s.LastSeen
+		all.ChatMode = s.ChatMode
 		all.SampledOneIn = cmp.Or(s.SampledOneIn, all.SampledOneIn)
 		all.SamplingProbability = cmp.Or(s.SamplingProbability, all.SamplingProbability)
 		all.Counts.add(s.Counts)
@@ -134,7 +136,8 @@ func merge(summaries []Summary) Summary {
 func (c *Counts) add(o Counts) {
 	// Both receivers may have seen the same chats, so their sum could be too high.
 	c.LowerBound = c.LowerBound || o.LowerBound || c.Chats > 0 && o.Chats > 0
-	c.Chats, c.Users = max(c.Chats, o.Chats), max(c.Users, o.Users)
+	c.Chats = max(c.Chats, o.Chats)
+	c.Users = max(c.Users, o.Users)
 	c.Spans += o.Spans
 	c.Translated += o.Translated
 	c.UserMessages += o.UserMessages

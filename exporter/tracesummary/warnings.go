@@ -22,7 +22,8 @@ func (w Warning) String() string {
 
 func (w Warning) with(label string, values ...string) Warning {
 	if len(values) > 0 {
-		w.Label, w.Value = label, strings.Join(values, " ")
+		w.Label = label
+		w.Value = strings.Join(values, " ")
 	}
 	return w
 }

@@ -25,7 +25,8 @@ func cachedPage(log *slog.Logger, contentType string, write func(io.Writer) erro
 			if err := write(&b); err != nil {
 				return nil, err
 			}
-			page, expires = b.Bytes(), time.Now().Add(max(time.Second, 20*time.Since(start)))
+			page = b.Bytes()
+			expires = time.Now().Add(max(time.Second, 20*time.Since(start)))
 		}
 		return page, nil
 	}

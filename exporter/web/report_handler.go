@@ -153,7 +153,8 @@ func parseReportRequest(r *http.Request) (reportRequest, error) {
 		return v
 	}
 	q := reportRequest{selection: selection{strings.TrimSpace(get("from")), strings.TrimSpace(get("to")), get("bot"), get("channel")}}
-	if q.format = cmp.Or(strings.ToLower(get("format")), "html"); contentTypes[q.format] == "" {
+	q.format = cmp.Or(strings.ToLower(get("format")), "html")
+	if contentTypes[q.format] == "" {
 		err = fmt.Errorf(`invalid "format": expected html, csv or json, but got %q`, q.format)
 		q.format = "html"
 	}

@@ -159,7 +159,8 @@ func (r *Reporter) join(key reportKey, e Engine) *reportJob {
 func (r *Reporter) leave(j *reportJob) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if j.clients--; j.clients > 0 {
+	j.clients--
+	if j.clients > 0 {
 		return
 	}
 	j.cancel()
@@ -184,7 +185,8 @@ func (r *Reporter) run(ctx context.Context, j *reportJob, e Engine) {
 	}
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.queued--; r.jobs[j.key] != j {
+	r.queued--
+	if r.jobs[j.key] != j {
 		return // The job was abandoned, or the cache was reset.
 	}
 	delete(r.jobs, j.key)

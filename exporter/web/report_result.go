@@ -149,7 +149,8 @@ var unsafeInFileName = regexp.MustCompile(`[^\pL\pN]+`)
 func reportFileName(p report.Period, filters ...string) string {
 	parts := []string{"bot-report", p.From.Format(time.DateOnly), p.To.Add(-time.Nanosecond).Format(time.DateOnly)}
 	for _, name := range filters {
-		if name = strings.Trim(unsafeInFileName.ReplaceAllString(name, "-"), "-"); name != "" {
+		name = strings.Trim(unsafeInFileName.ReplaceAllString(name, "-"), "-")
+		if name != "" {
 			parts = append(parts, fmt.Sprintf("%.40s", name))
 		}
 	}

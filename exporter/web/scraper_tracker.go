@@ -66,7 +66,8 @@ func (s *scraperTracker) since(remote string) uint64 {
 	known := time.Since(s.started) < restartGracePeriod
 	for other, last := range s.last {
 		if host(other) == host(remote) {
-			newest, known = max(newest, last.snapshot), true
+			newest = max(newest, last.snapshot)
+			known = true
 		}
 	}
 	if !known {

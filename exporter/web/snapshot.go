@@ -103,7 +103,8 @@ func (g *gatherer) fill(c *expose.Snapshot) exporter.Status {
 			return status
 		}
 		g.layout.LastScrapeTime = status.LastScrapeTime
-		if g.layout.Intern(); complete {
+		g.layout.Intern()
+		if complete {
 			g.layout.Finish(c)
 			g.engine.RecordScrape(status.Position)
 			g.duration.Observe(time.Since(start).Seconds())

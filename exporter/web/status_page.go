@@ -92,7 +92,8 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		defer kpis.release()
 		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubleCountHint,
 			Mistakes: g.engine.EventMistakes(), HasReport: o.Report != nil, Dashboards: dashboards}
-		data.Receiver, data.SendCommand = o.Receiver, o.SendCommand
+		data.Receiver = o.Receiver
+		data.SendCommand = o.SendCommand
 		data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)
 		data.RejectedRequests, data.UnstoredRequests = describeRejections(g.engine.Registry())
 		if o.Warnings != nil {

@@ -51,7 +51,8 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 		return botTable{}, err
 	}
 	var table botTable
-	bots, nan := map[string]*botRow{}, math.NaN()
+	bots := map[string]*botRow{}
+	nan := math.NaN()
 	row := func(name string) *botRow {
 		if bots[name] == nil {
 			bots[name] = &botRow{Name: name, Chats: nan, Users: nan, Containment: nan, HandoverRate: nan, CSAT: nan,
@@ -74,13 +75,15 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 			row(r.Group[0]).CSAT = r.Value
 		default:
 			if window, ok := strings.CutPrefix(r.KPI, collectors.UniqueUsers.Name+" "); ok && strings.HasPrefix(window, "(") {
-				row(r.Group[0]).Users, table.UsersWindow = r.Value, window
+				row(r.Group[0]).Users = r.Value
+				table.UsersWindow = window
 			}
 		}
 	}
 	for _, b := range bots {
 		if b.Chats == 0 && !(b.Users > 0) { // the bot does not report its chats, for example because it sends only LLM calls
-			b.Chats, b.Users = nan, nan
+			b.Chats = nan
+			b.Users = nan
 		}
 	}
 	for i := range services {
@@ -91,7 +94,8 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 	rows := slices.SortedFunc(maps.Values(bots), func(a, b *botRow) int {
 		return cmp.Or(cmp.Compare(len(b.Problems), len(a.Problems)), cmp.Compare(b.Chats, a.Chats), cmp.Compare(a.Name, b.Name))
 	})
-	table.Rows, table.More = rows[:min(len(rows), maxListedBots)], max(0, len(rows)-maxListedBots)
+	table.Rows = rows[:min(len(rows), maxListedBots)]
+	table.More = max(0, len(rows)-maxListedBots)
 	return table, nil
 }
 

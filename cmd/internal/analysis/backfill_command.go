@@ -67,7 +67,8 @@ func BackfillCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		b.eventInput, errs[0] = flags.newInput(std, "bot-exporter backfill")
 		defer b.close()
-		if b.labels, errs[1] = backfill.ParseLabels(b.cfg.Labels(), *labels, b.log.WarnConfig); errs[1] != nil {
+		b.labels, errs[1] = backfill.ParseLabels(b.cfg.Labels(), *labels, b.log.WarnConfig)
+		if errs[1] != nil {
 			errs[1] = fmt.Errorf("invalid --label: %w", errs[1])
 		}
 		b.timeRange, errs[2] = parseBackfillRange(*step, flags.From, endFlag, end, b.cfg.KPIs.Session.Location)
@@ -134,7 +135,8 @@ func parseBackfillRange(step time.Duration, from, endFlag, end string, zone *tim
 		return r, fmt.Errorf("invalid --step=%s: expected a whole number of seconds, at least 1s", step)
 	}
 	span, err := parseTimeRange(from, endFlag, end, zone)
-	r.From, r.Until = span.From, span.To
+	r.From = span.From
+	r.Until = span.To
 	return r, err
 }
 
@@ -173,7 +175,8 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	if bots, _ := set.Bots(); len(bots) == 0 && b.bot+b.channel != "" {
 		return errNoMatch
 	}
-	if b.end = end; end.IsZero() {
+	b.end = end
+	if end.IsZero() {
 		b.end = time.Unix(0, set.Clock())
 	}
 	h, err := recorder.History(end)

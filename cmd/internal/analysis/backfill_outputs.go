@@ -52,7 +52,8 @@ func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Clie
 }
 
 func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
-	size, to := byteCounter{}, dir
+	size := byteCounter{}
+	to := dir
 	if b.dryRun {
 		temporary, err := os.MkdirTemp("", "bot-exporter-backfill-")
 		if err != nil {
@@ -74,8 +75,10 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		}
 		return errors.Join(size.addDir(path), os.RemoveAll(path))
 	}
-	until, settled := b.timeRange.Until, time.Now().Add(-backfill.HeadWindow)
-	if b.timeRange.RecordPastUntil = true; until.IsZero() || until.After(settled) {
+	until := b.timeRange.Until
+	settled := time.Now().Add(-backfill.HeadWindow)
+	b.timeRange.RecordPastUntil = true
+	if until.IsZero() || until.After(settled) {
 		b.timeRange.Until = settled
 	}
 	more := false
@@ -83,7 +86,8 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		if h.Samples == 0 {
 			return nil
 		}
-		if more, err = h.Reconcile(ctx, dir, b.labels, b.timeRange.Until, b.onlyMissing); err == nil && h.Samples > 0 {
+		more, err = h.Reconcile(ctx, dir, b.labels, b.timeRange.Until, b.onlyMissing)
+		if err == nil && h.Samples > 0 {
 			err = b.prepareWrite(h, target.Size(h), dir)
 		}
 		if err != nil {
@@ -120,7 +124,8 @@ var compressionRatio = map[string]int64{".gz": 25, ".zst": 50}
 // samples are kept in a temporary file. That file is next to the output file, or in the system's
 // temporary directory if the output is not a regular file.
 func (b *backfiller) toFile(ctx context.Context, name string) error {
-	size, dir := byteCounter{}, ""
+	size := byteCounter{}
+	dir := ""
 	if !b.dryRun && name != "-" {
 		dir = outputfile.Dir(name)
 	}

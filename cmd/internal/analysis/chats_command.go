@@ -41,7 +41,9 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		rows, set := chats.NewRows(p.cfg.KPIs)
-		rows.Bot, rows.Channel, rows.Segment = flags.Bot, flags.Channel, flags.Segment
+		rows.Bot = flags.Bot
+		rows.Channel = flags.Channel
+		rows.Segment = flags.Segment
 		if os.Getenv("GOGC") == "" {
 			debug.SetGCPercent(50) // All rows stay in memory, and the default GOGC would double their footprint.
 		}

@@ -91,7 +91,8 @@ func (p *eventInput) close() {
 // from an older release would count chats differently, because it keeps the old settings for
 // messenger channels such as Telegram.
 func (p *eventInput) readAndWarn(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
-	if end, err = p.read(ctx, set); err == nil {
+	end, err = p.read(ctx, set)
+	if err == nil {
 		p.warnAboutLegacySettings(set)
 	}
 	return end, err
@@ -129,7 +130,8 @@ func (p *eventInput) storedRange(set *collectors.Set, zone *time.Location) (span
 		}
 	}
 	if n := len(p.ranges); n > 0 && p.file == nil {
-		if span.From = p.largeStream.From.In(zone); !p.ranges[n-1].To.IsZero() {
+		span.From = p.largeStream.From.In(zone)
+		if !p.ranges[n-1].To.IsZero() {
 			span.To = p.largeStream.To.In(zone)
 		}
 	}
@@ -155,7 +157,8 @@ func checkHasEvents(file *inputfile.File, read count.Result, set *collectors.Set
 
 // read applies all events like readEvents, and then closes the last chats of a file.
 func (p *eventInput) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
-	if end, err = p.readEvents(ctx, set); err == nil {
+	end, err = p.readEvents(ctx, set)
+	if err == nil {
 		p.closeLastChats(set)
 	}
 	return end, err
@@ -173,7 +176,8 @@ func (p *eventInput) closeLastChats(set *collectors.Set) {
 // were rejected. It fails if all events were rejected, or if a file has no event with a time. It
 // returns the time up to which the stream was read, or the zero time for a file.
 func (p *eventInput) readEvents(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
-	if p.warnings = nil; p.file != nil {
+	p.warnings = nil
+	if p.file != nil {
 		err = p.readFile(ctx, set)
 	} else {
 		end, err = p.readStream(ctx, set)
@@ -192,7 +196,8 @@ func (p *eventInput) readFile(ctx context.Context, set *collectors.Set) error {
 	for _, text := range read.Warnings {
 		p.log.Warn("event file has problems with times or order", "details", text)
 	}
-	if p.warnings = read.Warnings; err == nil {
+	p.warnings = read.Warnings
+	if err == nil {
 		err = checkHasEvents(p.file, read, set)
 	}
 	if err == nil && set.Clock() == 0 {
@@ -231,7 +236,8 @@ func (p *eventInput) readStream(ctx context.Context, set *collectors.Set) (end t
 
 // connect returns the stream and a function that closes the connection to it.
 func (p *eventInput) connect(ctx context.Context) (source *jetstream.Source, disconnect func(), err error) {
-	p.source.Failed, p.source.Logger = &jetstream.LastError{}, p.log.Logger
+	p.source.Failed = &jetstream.LastError{}
+	p.source.Logger = p.log.Logger
 	p.nats.Observer.Failed = p.source.Failed.Set
 	nc, err := jetstream.Connect(ctx, p.nats)
 	if err != nil {
@@ -255,7 +261,8 @@ func (p *eventInput) openLargeStream(ctx context.Context, messages uint64) (sour
 	if err != nil {
 		return nil, nil
 	}
-	if p.largeStream, err = source.Extent(ctx); err != nil || p.largeStream.Messages <= messages {
+	p.largeStream, err = source.Extent(ctx)
+	if err != nil || p.largeStream.Messages <= messages {
 		disconnect()
 		return nil, nil
 	}

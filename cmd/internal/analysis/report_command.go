@@ -140,7 +140,8 @@ func (p *eventInput) reportPeriod(from, to string) (report.Period, error) {
 	if p.file == nil || p.file.Log == nil {
 		return report.ParsePeriod(from, to, time.Now(), zone)
 	}
-	first, last := p.file.Log.Summary.First.In(zone), p.file.Log.Summary.Last.In(zone)
+	first := p.file.Log.Summary.First.In(zone)
+	last := p.file.Log.Summary.Last.In(zone)
 	if from == "" && to == "" {
 		return report.PeriodOf(first, last, zone), nil
 	}
@@ -184,7 +185,8 @@ func parseGroupings(text string) ([]string, error) {
 	if text == "" {
 		return nil, nil
 	}
-	list, steps := cli.SplitList([]string{strings.ToLower(text)}), 0
+	list := cli.SplitList([]string{strings.ToLower(text)})
+	steps := 0
 	for i, by := range list {
 		if !slices.Contains(report.Groupings(), by) || slices.Contains(list[:i], by) {
 			return nil, fmt.Errorf("invalid --by=%s: expected a comma-separated list of these values, each at most once: %s",

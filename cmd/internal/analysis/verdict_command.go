@@ -28,7 +28,8 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		"attribute of its events. Requires --new.").PlaceHolder("RELEASE").StringVar(&o.old)
 	cmd.Flag("new", "The new release: either the bot's version in its traces, such as service.version, or the CloudEvents \"source\" "+
 		"attribute of its events. Requires --old.").PlaceHolder("RELEASE").StringVar(&o.new)
-	tolerances, gate := addToleranceFlags(cmd), addGateFlags(cmd)
+	tolerances := addToleranceFlags(cmd)
+	gate := addGateFlags(cmd)
 	flags := addInputFlags(cmd, "warn", cli.AnalysisCommand{
 		From: "Time of the release. Defaults to the time of the latest custom event named \"release\". If --new is set, defaults to " +
 			"the start of the first chat of the new release. " + report.TimeHelp,
@@ -58,8 +59,12 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		o.from, o.to, o.tolerances = span.From, span.To, *tolerances
-		o.bot, o.channel, o.segment = flags.Bot, flags.Channel, flags.Segment
+		o.from = span.From
+		o.to = span.To
+		o.tolerances = *tolerances
+		o.bot = flags.Bot
+		o.channel = flags.Channel
+		o.segment = flags.Segment
 		format := flags.Format(p.log.WarnConfig)
 		if (o.old == "") != (o.new == "") || o.old != "" && o.old == o.new {
 			return 2, errors.New("--old and --new must be used together and must have different values")

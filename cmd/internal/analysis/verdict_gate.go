@@ -77,7 +77,8 @@ func (g *gate) decide(ctx context.Context, p *eventInput, o verdictOptions) (*ve
 // wait calls judge until more chats cannot help or the deadline has passed, and returns the last
 // outcome. The last call starts at the deadline.
 func (g *gate) wait(ctx context.Context, deadline time.Time, judge judgeFunc) (*verdict.Result, error) {
-	start, everRead := g.now(), false
+	start := g.now()
+	everRead := false
 	longest := max(deadline.Sub(start)/longPauses, time.Second)
 	for next := min(firstPause, longest); ; {
 		r, err := judge(ctx)
@@ -88,12 +89,15 @@ func (g *gate) wait(ctx context.Context, deadline time.Time, judge judgeFunc) (*
 			return nil, stoppedWaiting(ctx)
 		case err == nil && needsMoreChats(r):
 			status = fmt.Sprintf("The release has %s and needs about %d more", cli.Plural(r.New, "finished chat"), r.ChatsNeeded)
-			everRead, next = true, min(2*next, longest)
+			everRead = true
+			next = min(2*next, longest)
 		case errors.Is(err, verdict.ErrNoChats), errors.Is(err, errNoEvents), errors.Is(err, errNoChatsMatch), errors.Is(err, errNoSegmentMatch):
 			status = fmt.Sprintf("There is nothing to compare yet (%v)", err)
-			everRead, next = true, min(2*next, longest)
+			everRead = true
+			next = min(2*next, longest)
 		case jetstream.IsUnavailable(err) && (everRead || g.now().Sub(start) < firstReadTimeout):
-			status, pause = fmt.Sprintf("Failed to read the stream (%v)", err), min(outagePause, longest)
+			status = fmt.Sprintf("Failed to read the stream (%v)", err)
+			pause = min(outagePause, longest)
 		default:
 			return r, err
 		}

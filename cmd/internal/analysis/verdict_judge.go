@@ -57,7 +57,9 @@ func (p *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdi
 	zone := p.cfg.KPIs.Session.Location
 	collector, set := verdict.NewCollector(p.cfg.KPIs, o.old, o.new)
 	set.FactsOnly()
-	collector.Bot, collector.Channel, collector.Segment = o.bot, o.channel, o.segment
+	collector.Bot = o.bot
+	collector.Channel = o.channel
+	collector.Segment = o.segment
 	if _, err := p.readEvents(ctx, set); err != nil {
 		return nil, err
 	}

@@ -116,7 +116,8 @@ func printChanges(w io.Writer, c *verdict.Comparison) bool {
 	fmt.Fprintln(w, "KPI\tOld\tNew\tChange\tMargin of error\tTolerance\tResult")
 	for i := range c.KPIs {
 		k := &c.KPIs[i]
-		result, sign := k.Assessment, "+"
+		result := k.Assessment
+		sign := "+"
 		if result == verdict.NotSignificant {
 			result = "not significant"
 		}
@@ -222,7 +223,8 @@ func printNotes(w io.Writer, r *verdict.Result) {
 func printWorse(w io.Writer, r *verdict.Result, bot string, next followUp) {
 	changes := r.KPIs
 	if i := slices.IndexFunc(r.Bots, func(b verdict.BotResult) bool { return b.Verdict == verdict.Worse }); i >= 0 {
-		changes, bot = r.Bots[i].KPIs, r.Bots[i].Bot
+		changes = r.Bots[i].KPIs
+		bot = r.Bots[i].Bot
 	}
 	if slices.ContainsFunc(changes, isWorse) {
 		fmt.Fprintln(w, "Verdict: at least one KPI is significantly worse with the new release.")
@@ -242,7 +244,8 @@ func printDoubt(w io.Writer, r *verdict.Result, bot string, next followUp) {
 		cli.Plural(r.ChatsNeeded, "more chat"))
 	question := r.Question
 	if i := slices.IndexFunc(r.Bots, func(b verdict.BotResult) bool { return b.Question != "" }); i >= 0 {
-		question, bot = r.Bots[i].Question, r.Bots[i].Bot
+		question = r.Bots[i].Question
+		bot = r.Bots[i].Bot
 	}
 	if question != "" {
 		printWhyCommand(w, r, bot, question, next)

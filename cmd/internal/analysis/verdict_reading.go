@@ -50,17 +50,20 @@ func (p *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (foun
 		return false, nil
 	}
 	defer disconnect()
-	since, end := o.from, p.largeStream.To.Add(-verdict.QuietTime)
+	since := o.from
+	end := p.largeStream.To.Add(-verdict.QuietTime)
 	searchEnd := p.largeStream.To.Add(time.Nanosecond)
 	if !o.to.IsZero() && o.to.Before(end) {
-		end, searchEnd = o.to, o.to.Add(time.Nanosecond)
+		end = o.to
+		searchEnd = o.to.Add(time.Nanosecond)
 	}
 	if since.IsZero() {
 		if since, err = p.findRelease(ctx, source, o, searchEnd); err != nil {
 			return false, err
 		}
 	}
-	if found = !since.IsZero(); !found || since.After(end) { // There is nothing to judge, but the result must say why.
+	found = !since.IsZero()
+	if !found || since.After(end) { // There is nothing to judge, but the result must say why.
 		since = end
 	}
 	needed := []timetext.TimeRange{{From: since.Add(-verdictHistory), To: end}}

@@ -80,7 +80,8 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		// begin only in those last minutes is therefore not reported.
 		cut := stored.To.Add(-cases.IdleTime())
 		if p.file != nil && span.From.IsZero() && answer.Since.After(cut) && cut.After(stored.From) {
-			answer, judgedUntil = cases.Explain(span.From, cut), cut
+			answer = cases.Explain(span.From, cut)
+			judgedUntil = cut
 		}
 		switch {
 		case answer.Now.All+answer.Before.All == 0:

@@ -197,9 +197,11 @@ func printWhy(out io.Writer, question *why.Question, a why.Answer, next advice, 
 
 // describeCause returns a heading for a cause, followed by indented lines with its figures.
 func describeCause(question *why.Question, c *why.Cause, onlySegments bool) []string {
-	heading, cases := "Likely cause: "+c.Values.String(), "matching "+question.Cases
+	heading := "Likely cause: " + c.Values.String()
+	cases := "matching " + question.Cases
 	if c.Values == nil {
-		heading, cases = "The problem is not limited to a particular topic, tool or model.", question.Cases
+		heading = "The problem is not limited to a particular topic, tool or model."
+		cases = question.Cases
 		if onlySegments {
 			heading = "The problem is not limited to one segment."
 		}

@@ -78,9 +78,11 @@ func describeEndings(a *why.Answer) []string {
 	}
 	lines := []string{"", "How the abandoned chats ended:"}
 	for _, e := range a.Endings {
-		shown, end := e.Now, comparedWith(e.Before)
+		shown := e.Now
+		end := comparedWith(e.Before)
 		if a.Since.IsZero() {
-			shown, end = e.Now.Plus(e.Before), "."
+			shown = e.Now.Plus(e.Before)
+			end = "."
 		}
 		lines = append(lines, fmt.Sprintf("  %s: %d, or %.0f%% of all chats%s", endingNames[e.Ending].text, shown.Bad, shown.Percent(), end))
 	}
@@ -90,12 +92,16 @@ func describeEndings(a *why.Answer) []string {
 // describePatterns returns a paragraph for each rise that recurs every day or week.
 func describePatterns(question *why.Question, patterns []why.Pattern) (lines []string) {
 	for _, p := range patterns {
-		heading, earlier, cases := "The rate is high, as usual at this time of day", "days", question.Cases
+		heading := "The rate is high, as usual at this time of day"
+		earlier := "days"
+		cases := question.Cases
 		if p.Weekly {
-			heading, earlier = "The rate is high, as usual at this time of the week", "weeks"
+			heading = "The rate is high, as usual at this time of the week"
+			earlier = "weeks"
 		}
 		if p.Values != nil {
-			heading, cases = heading+", for "+p.Values.String(), "matching "+cases
+			heading = heading + ", for " + p.Values.String()
+			cases = "matching " + cases
 		}
 		lines = append(lines, "", heading+".", fmt.Sprintf("  %s, compared with %.0f%% in the same hours of earlier %s.",
 			question.Describe(p.Now.Percent(), countCases(p.Now.All, cases)), p.Usual.Percent(), earlier))

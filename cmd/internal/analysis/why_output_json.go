@@ -101,7 +101,8 @@ func (r *whyResult) writeJSON(out io.Writer) error {
 		Overall: newShareJSON(r.overall()), Causes: []causeJSON{}, ExampleChats: r.examplesJSON(r.Chats),
 	}
 	if !r.Since.IsZero() { // Without a start, the split into two periods is arbitrary.
-		doc.Current, doc.Before = new(newShareJSON(r.Now)), new(newShareJSON(r.Before))
+		doc.Current = new(newShareJSON(r.Now))
+		doc.Before = new(newShareJSON(r.Before))
 	}
 	for i := range r.Causes {
 		c := &r.Causes[i]
@@ -130,7 +131,9 @@ func (r *whyResult) writeJSON(out io.Writer) error {
 // markUnknown removes the rates, and keeps the numbers of cases.
 func (doc *whyJSON) markUnknown(reason string) {
 	doc.UnknownReason = reason
-	doc.Rest, doc.Groups, doc.AbandonedChats = nil, []groupJSON{}, []endingJSON{}
+	doc.Rest = nil
+	doc.Groups = []groupJSON{}
+	doc.AbandonedChats = []endingJSON{}
 	for _, share := range []*shareJSON{&doc.Overall, doc.Current, doc.Before} {
 		if share != nil {
 			share.Rate = nil
@@ -140,7 +143,10 @@ func (doc *whyJSON) markUnknown(reason string) {
 
 // addDetailsJSON adds everything that the answer says besides its causes.
 func (r *whyResult) addDetailsJSON(doc *whyJSON) {
-	doc.MayBeOlder, doc.Groups, doc.AbandonedChats, doc.UsualPatterns = r.MayBeOlder, []groupJSON{}, []endingJSON{}, []patternJSON{}
+	doc.MayBeOlder = r.MayBeOlder
+	doc.Groups = []groupJSON{}
+	doc.AbandonedChats = []endingJSON{}
+	doc.UsualPatterns = []patternJSON{}
 	if r.Rest != nil {
 		doc.Rest = new(newChangeJSON(r.Rest))
 	}
@@ -152,7 +158,8 @@ func (r *whyResult) addDetailsJSON(doc *whyJSON) {
 	for _, e := range r.Endings {
 		ending := endingJSON{Ending: endingNames[e.Ending].key, Overall: newShareJSON(e.Now.Plus(e.Before))}
 		if !r.Since.IsZero() {
-			ending.Current, ending.Before = new(newShareJSON(e.Now)), new(newShareJSON(e.Before))
+			ending.Current = new(newShareJSON(e.Now))
+			ending.Before = new(newShareJSON(e.Before))
 		}
 		doc.AbandonedChats = append(doc.AbandonedChats, ending)
 	}

@@ -47,8 +47,12 @@ func (p *eventInput) readCases(ctx context.Context, q *why.Question, scope whySc
 		}
 		cases, set := why.New(q, p.cfg.KPIs)
 		set.FactsOnly()
-		cases.Bot, cases.Channel, cases.Segment, cases.Periods = scope.bot, scope.channel, scope.segment, read.Periods
-		cases.Until, p.ranges = scope.span.To, read.Ranges
+		cases.Bot = scope.bot
+		cases.Channel = scope.channel
+		cases.Segment = scope.segment
+		cases.Periods = read.Periods
+		cases.Until = scope.span.To
+		p.ranges = read.Ranges
 		_, err = p.read(ctx, set)
 		cases.Finish()
 		share := float64(cases.Matched) / float64(request.Budget)
@@ -67,8 +71,11 @@ func (p *eventInput) chooseSample(ctx context.Context, r lookback.Request) (c co
 		return c, nil
 	}
 	defer disconnect()
-	if c.Sample, err = lookback.Choose(ctx, source, p.largeStream, r); err == nil {
-		c.streamMessages, c.zone, c.hasFrom = p.largeStream.Messages, r.Zone, !r.From.IsZero()
+	c.Sample, err = lookback.Choose(ctx, source, p.largeStream, r)
+	if err == nil {
+		c.streamMessages = p.largeStream.Messages
+		c.zone = r.Zone
+		c.hasFrom = !r.From.IsZero()
 		c.partial = len(c.Periods) > 1 || c.Periods[0].From.After(p.largeStream.From)
 	}
 	return c, err

@@ -31,7 +31,8 @@ func allModules() []*collectors.Module {
 
 func render(modules []*collectors.Module) string {
 	var b strings.Builder
-	values, buckets := nameGroups{names: map[string][]string{}}, nameGroups{names: map[string][]string{}}
+	values := nameGroups{names: map[string][]string{}}
+	buckets := nameGroups{names: map[string][]string{}}
 	ambiguous := ambiguousLabels(modules)
 	for _, m := range modules {
 		fmt.Fprintf(&b, "## %s\n\n", m.Name)
@@ -46,7 +47,8 @@ func render(modules []*collectors.Module) string {
 				values.add(describeValues(l), name)
 			}
 			buckets.add(formatBuckets(d.Buckets), "`"+d.Name+"`")
-			name, kind := d.Name, ""
+			name := d.Name
+			kind := ""
 			if len(names) > 0 {
 				name += "{" + strings.Join(names, ",") + "}"
 			}
@@ -64,7 +66,8 @@ func render(modules []*collectors.Module) string {
 
 // ambiguousLabels returns the names of the labels whose values differ between metrics.
 func ambiguousLabels(modules []*collectors.Module) map[string]bool {
-	found, ambiguous := map[string]string{}, map[string]bool{}
+	found := map[string]string{}
+	ambiguous := map[string]bool{}
 	for i := range modules {
 		for _, d := range modules[i].Defs {
 			for _, l := range d.Labels {

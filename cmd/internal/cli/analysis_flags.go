@@ -102,7 +102,8 @@ func (s *segmentName) String() string { return string(*s) }
 
 // Set rejects a blank name, because an unset variable in a script would otherwise select all chats.
 func (s *segmentName) Set(text string) error {
-	if *s = segmentName(metric.Truncate(event.Normalize(strings.ToValidUTF8(text, "\uFFFD")))); *s == "" {
+	*s = segmentName(metric.Truncate(event.Normalize(strings.ToValidUTF8(text, "\uFFFD"))))
+	if *s == "" {
 		return fmt.Errorf("invalid --segment=%q: expected the name of a segment; to include all chats, omit the flag", text)
 	}
 	return nil

@@ -12,7 +12,8 @@ import (
 func SplitList(values []string) (out []string) {
 	for _, v := range values {
 		for part := range strings.SplitSeq(v, ",") {
-			if part = strings.TrimSpace(part); part != "" {
+			part = strings.TrimSpace(part)
+			if part != "" {
 				out = append(out, part)
 			}
 		}

@@ -110,7 +110,8 @@ func storedFingerprint(state string) (string, error) {
 // Containers usually get their time zone from TZ, but it does not affect the days and hours of the
 // KPIs.
 func (f *SettingFlags) WarnIfTZIgnored(cfg config.Config, warn WarnFunc) {
-	tz, now := os.Getenv("TZ"), time.Now()
+	tz := os.Getenv("TZ")
+	now := time.Now()
 	if tz == "" || *f.Values["time.zone"] != "" || cfg.KPIs.Session.Location != time.UTC {
 		return
 	}

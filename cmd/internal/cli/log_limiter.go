@@ -77,7 +77,8 @@ func (l *logCounts) count(text string, now time.Time) (pass bool, dropped int) {
 	if over := now.Sub(l.since) >= logPeriod; over || !l.on.Load() {
 		dropped, l.dropped = l.dropped, 0
 		if over {
-			l.since, l.texts = now, map[string]int{}
+			l.since = now
+			l.texts = map[string]int{}
 		}
 		return true, dropped
 	}

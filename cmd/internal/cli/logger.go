@@ -33,7 +33,8 @@ type Logger struct {
 
 // NewLogger returns a logger that writes to w. Its rate limit is initially off.
 func (f *LogFlags) NewLogger(w io.Writer) Logger {
-	level, format := promslog.NewLevel(), promslog.NewFormat()
+	level := promslog.NewLevel()
+	format := promslog.NewFormat()
 	_ = level.Set(*f.Level) // kingpin has already validated the level and the format.
 	_ = format.Set(*f.Format)
 	limit := NewLogLimiter(promslog.New(&promslog.Config{Level: level, Format: format, Writer: w}).Handler())

@@ -71,7 +71,9 @@ func (f *NATSFlags) SourceOptions() (jetstream.Options, error) {
 // may be nil.
 func (f *NATSFlags) ConnectionConfig(name string, log *slog.Logger) jetstream.Config {
 	cfg := f.connection
-	cfg.URLs, cfg.Name, cfg.Logger = SplitList(cfg.URLs), name, log
+	cfg.URLs = SplitList(cfg.URLs)
+	cfg.Name = name
+	cfg.Logger = log
 	return cfg
 }
 

@@ -43,7 +43,8 @@ func (f *PartitionFlags) Apply(source *jetstream.Options) (p partition.Partition
 	if mappings, err = partition.Mappings(source.Subjects, p.Prefix, p.Count); err != nil {
 		return p, nil, fmt.Errorf("--nats.subjects: %w", err)
 	}
-	source.Stream, source.Subjects = p.Stream(source.Stream), []string{p.Subjects()}
+	source.Stream = p.Stream(source.Stream)
+	source.Subjects = []string{p.Subjects()}
 	if source.Check() != nil {
 		return p, nil, fmt.Errorf("invalid --nats.partition-prefix %q: expected a valid subject without wildcards, such as %s",
 			p.Prefix, partition.DefaultPrefix)

@@ -14,17 +14,20 @@ import (
 // the total amount of work, which are 0 while unknown.
 func ShowProgress(w io.Writer, log *slog.Logger, task string, state func() (done, total uint64)) (stop func()) {
 	const width = 30
-	terminal, every := IsTerminal(w), 10*time.Second
+	terminal := IsTerminal(w)
+	every := 10 * time.Second
 	if terminal {
 		every = 200 * time.Millisecond
 	}
 	start := time.Now()
 	show := func() {
 		done, total := state()
-		took, known := time.Since(start), done > 0 && total > 0
+		took := time.Since(start)
+		known := done > 0 && total > 0
 		share := min(1, float64(done)/float64(max(1, total)))
 		left := time.Duration(float64(took) * (1 - share) / max(share, 1e-9)).Round(time.Second)
-		switch took = took.Round(time.Second); {
+		took = took.Round(time.Second)
+		switch {
 		case terminal && known:
 			bar := strings.Repeat("=", int(width*share))
 			fmt.Fprintf(w, "\r\x1b[K%s [%-*s] %.0f%%, %s left", task, width, bar, 100*share, left)

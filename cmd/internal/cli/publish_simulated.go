@@ -37,12 +37,14 @@ func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulat
 		defer cancel()
 		return publisher.Flush(finalCtx)
 	}
-	events, begin := 0, time.Now()
+	events := 0
+	begin := time.Now()
 	err = sim.Publish(ctx, pace, func(m simulate.Message) error {
 		if err := publisher.Publish(m.Subject, m.Event.MessageID(), m.Data); err != nil {
 			return err
 		}
-		if events++; events == 1 {
+		events++
+		if events == 1 {
 			return flush()
 		}
 		return nil

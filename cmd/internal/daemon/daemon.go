@@ -181,7 +181,8 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		}
 		return engine.Reload(d.reload, d.log.ApplyConfig)
 	}
-	d.webOptions.Log, d.webOptions.Windows = log, d.cfg.KPIs.Session.Windows
+	d.webOptions.Log = log
+	d.webOptions.Windows = d.cfg.KPIs.Session.Windows
 	d.webOptions.ReportFlags = cli.LegacySettingFlags(d.storagePath)
 	if d.httpReload {
 		d.webOptions.Reload = reload

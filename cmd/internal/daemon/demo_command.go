@@ -28,7 +28,8 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 		"LLM provider, and one segment of the shop's users often needs a human agent. The demo prints the address of the report and "+
 		"the commands that investigate the release. "+
 		"All data is deleted when the demo stops.")
-	settings, logs := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "warn")
+	settings := cli.AddSettingFlags(cmd)
+	logs := cli.AddLogFlags(cmd, "warn")
 	seed := cmd.Flag("seed", "Random seed for the simulated traffic.").Default("1").Uint64()
 	speed := cmd.Flag("speed", "Volume of live traffic as a multiple of --chats-per-hour, from 0.1 to 10. Live traffic does not "+
 		"vary with the time of day.").Default("10").Float64()
@@ -109,7 +110,8 @@ func DemoCommand(app *kingpin.Application) (string, cli.Command) {
 // The events get their simulated stored times, as if the stream had existed all along.
 func (d *daemon) storeHistory(ctx context.Context, broker *embedded.Server, sim *simulate.Simulator, story demoStory) error {
 	settings := *d.source.Create
-	settings.MaxEventSize, settings.MaxAge = d.cfg.Events.MaxSize, demoRetention
+	settings.MaxEventSize = d.cfg.Events.MaxSize
+	settings.MaxAge = demoRetention
 	return broker.Restore(ctx, settings.Config(), func(yield func(embedded.Message) bool) {
 		var data []byte
 		for at, e := range sim.Until(story.now) {

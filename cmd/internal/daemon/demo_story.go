@@ -79,6 +79,7 @@ func (s demoStory) adjust(at time.Time, bot, _ string, b *simulate.Behavior) {
 	}
 	b.ModelErrorShare = 0.005
 	if bot == "bank" && !at.Before(s.outageStart) && at.Before(s.outageEnd) {
-		b.ModelErrorShare, b.Latency = 0.95, 4
+		b.ModelErrorShare = 0.95
+		b.Latency = 4
 	}
 }

@@ -21,7 +21,9 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 		"command) counts them. The receiver responds with a success status only after JetStream has stored the events.\n\n"+
 		"The --receive.* flags are the same as for the serve command, but they have other environment variables, so that both "+
 		"commands can share one environment.")
-	settings, logs, broker := cli.AddSettingFlags(cmd), cli.AddLogFlags(cmd, "info"), cli.AddNATSFlags(cmd)
+	settings := cli.AddSettingFlags(cmd)
+	logs := cli.AddLogFlags(cmd, "info")
+	broker := cli.AddNATSFlags(cmd)
 	r, receiverFlags := addSeparateReceiverFlags(cmd)
 	debug := cmd.Flag("debug.listen-address", "Loopback address (host:port) on which to serve Go profiles at /debug/pprof/. Disabled "+
 		"by default.").PlaceHolder("ADDRESS").String()

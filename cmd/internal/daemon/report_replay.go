@@ -45,7 +45,9 @@ func (d *daemon) newStreamReader(engine *exporter.Engine) *streamReader {
 		engine: engine, nats: d.nats, maxMessages: maxReportMessages,
 		source: jetstream.Options{API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects},
 	}
-	s.nats.Name, s.nats.Logger, s.nats.Observer = "bot-exporter /report", nil, jetstream.Observer{}
+	s.nats.Name = "bot-exporter /report"
+	s.nats.Logger = nil
+	s.nats.Observer = jetstream.Observer{}
 	return s
 }
 
@@ -56,7 +58,9 @@ func (s *streamReader) extent(ctx context.Context) (stream.Extent, error) {
 // events returns the stream as a source that leaves time and memory for the engine. It calls cancel if memory runs
 // short. o.Progress must be set.
 func (s *streamReader) events(cancel context.CancelCauseFunc, o count.StreamOptions) *report.Events {
-	heap, resumed, progress := newHeapGuard(), time.Now(), o.Progress
+	heap := newHeapGuard()
+	resumed := time.Now()
+	progress := o.Progress
 	o.Progress = func(done, all uint64) {
 		progress(done, all)
 		if heap.exceeded() {
@@ -77,7 +81,8 @@ func (s *streamReader) replay(ctx context.Context, o report.Options, progress fu
 	defer cancel(nil)
 	source := s.events(cancel, count.StreamOptions{MaxMessages: s.maxMessages, Progress: progress})
 	var failed bool
-	run, notes := source.Run, source.Notes
+	run := source.Run
+	notes := source.Notes
 	source.Run = func(ctx context.Context, set *collectors.Set) (time.Time, error) {
 		end, err := run(ctx, set)
 		failed = isReadFailure(err)

@@ -151,7 +151,8 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	log := f.logs.NewLogger(std.Err)
 	read := func() (config.Config, error) {
 		cfg, err := f.settings.Config(log.WarnConfig)
-		cfg.OnMismatch, cfg.Partition = config.Policy(*f.mismatch), part
+		cfg.OnMismatch = config.Policy(*f.mismatch)
+		cfg.Partition = part
 		return cfg, err
 	}
 	cfg, err := read()
@@ -204,7 +205,8 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		}
 		d.receiver, d.webOptions.Receiver = f.receiver, f.receiver.url()
 		d.webOptions.SendCommand = sampleEventCommand(d.webOptions.Receiver, cfg.Events.TypePrefix)
-		d.webOptions.Warnings, d.webOptions.SpanSummary = f.receiver.warnings, f.receiver.spanSummary
+		d.webOptions.Warnings = f.receiver.warnings
+		d.webOptions.SpanSummary = f.receiver.spanSummary
 	}
 	return d, nil
 }

@@ -108,7 +108,8 @@ type limitChanger struct {
 // newest checkpoint.
 func (c *limitChanger) apply(ctx context.Context, saved stream.Position) {
 	limits := c.pending
-	c.pending, c.unsaved = nil, false
+	c.pending = nil
+	c.unsaved = false
 	for _, l := range limits {
 		err := c.change(ctx, l, saved)
 		if err == nil || ctx.Err() != nil {

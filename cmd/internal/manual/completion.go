@@ -84,7 +84,8 @@ func flagCandidates(flags []flag) []candidate {
 		c := candidate{Word: "--" + f.Name, Description: strings.TrimSuffix(sentence, "."), Choices: f.choices}
 		switch {
 		case f.enabledByDefault():
-			c.Word, c.Description = "--no-"+f.Name, "Disable --"+f.Name
+			c.Word = "--no-" + f.Name
+			c.Description = "Disable --" + f.Name
 		case !f.IsBoolFlag():
 			c.Word += "="
 		}

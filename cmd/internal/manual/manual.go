@@ -181,7 +181,8 @@ func (m *Manual) sharedNATSFlags() []flag {
 	for _, c := range m.allCommands() {
 		for _, f := range c.flags {
 			if key := f.syntax() + f.description(); strings.HasPrefix(f.Name, natsPrefix) {
-				if uses[key]++; uses[key] == 3 {
+				uses[key]++
+				if uses[key] == 3 {
 					shared = append(shared, f)
 				}
 			}

@@ -24,9 +24,11 @@ func Suggest(app *kingpin.Application, parsed *kingpin.ParseContext) string {
 		return ""
 	}
 	var names []string
-	commands, flags := app.Model().Commands, app.Model().Flags
+	commands := app.Model().Commands
+	flags := app.Model().Flags
 	if c := parsed.SelectedCommand; c != nil {
-		commands, flags = c.Model().Commands, append(c.Model().Flags, flags...)
+		commands = c.Model().Commands
+		flags = append(c.Model().Flags, flags...)
 		if c.Model().Default {
 			commands = app.Model().Commands
 		}

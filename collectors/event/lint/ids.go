@@ -120,7 +120,8 @@ func classifyID(value string, suspect placeholders) IDProblem {
 		return Placeholder
 	}
 	var buffer [maxPlaceholder]byte
-	word, zeros := buffer[:0], 0
+	word := buffer[:0]
+	zeros := 0
 	for i := range len(value) {
 		switch c := value[i]; {
 		case c >= 'a' && c <= 'z':

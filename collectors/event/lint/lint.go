@@ -301,7 +301,8 @@ func FindSyntaxError(text []byte) (before int, why string) {
 		case '[', ']', 0:
 			_, err = d.ReadToken()
 		default:
-			if _, err = d.ReadValue(); err == nil {
+			_, err = d.ReadValue()
+			if err == nil {
 				before++
 			}
 		}

@@ -68,7 +68,8 @@ func (m message) value(path string) any {
 		if !ok {
 			return absent{}
 		}
-		if v, ok = object[key]; !ok {
+		v, ok = object[key]
+		if !ok {
 			return absent{}
 		}
 	}
@@ -133,7 +134,8 @@ func (m message) ignoredFields(k event.Kind) (hints []Finding) {
 			if f.In != in {
 				continue
 			}
-			if known = append(known, f.Name); f.On(k) {
+			known = append(known, f.Name)
+			if f.On(k) {
 				ofKind = append(ofKind, f.Name)
 			}
 		}

@@ -22,7 +22,8 @@ func Suggest(name string, names []string) string {
 // If both names have at least three letters, it alternatively tolerates one missing, added,
 // replaced or transposed letter.
 func Similar(a, b string) bool {
-	a, b = normalize(a), normalize(b)
+	a = normalize(a)
+	b = normalize(b)
 	if a == b || a == b+"id" {
 		return true
 	}
@@ -56,10 +57,12 @@ func normalize(s string) string {
 // such as alert names. It returns "" if more than a third of the letters would have to change.
 func Closest(name string, names []string) string {
 	name = normalize(name)
-	closest, least := "", len(name)/3+1
+	closest := ""
+	least := len(name)/3 + 1
 	for _, candidate := range names {
 		if d := editDistance(name, normalize(candidate)); d < least {
-			closest, least = candidate, d
+			closest = candidate
+			least = d
 		}
 	}
 	return closest

@@ -33,7 +33,8 @@ func (e *Server) supervise(ctx context.Context, c Config) {
 			return
 		case <-tick.C:
 		}
-		s, down := e.NATS(), e.restartFailed.Load()
+		s := e.NATS()
+		down := e.restartFailed.Load()
 		reason := writeError(s)
 		switch {
 		case (down || reason != "") && checkWritable(c.StoreDir) == nil:
@@ -48,7 +49,8 @@ func (e *Server) supervise(ctx context.Context, c Config) {
 		if err == nil {
 			err = e.run(ctx, opts)
 		}
-		if e.restartFailed.Store(err != nil); err != nil && ctx.Err() == nil {
+		e.restartFailed.Store(err != nil)
+		if err != nil && ctx.Err() == nil {
 			e.log.Error("failed to restart embedded NATS server", "err", err)
 		}
 	}

@@ -36,7 +36,8 @@ func repairChecksums(dir string) error {
 			return err
 		}
 		_, _ = hash.Write(text)
-		want, sumPath := hex.EncodeToString(hash.Sum(nil)), filepath.Join(filepath.Dir(path), "meta.sum")
+		want := hex.EncodeToString(hash.Sum(nil))
+		sumPath := filepath.Join(filepath.Dir(path), "meta.sum")
 		if got, err := os.ReadFile(sumPath); err == nil && string(got) == want {
 			continue
 		}

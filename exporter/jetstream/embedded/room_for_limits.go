@@ -52,7 +52,8 @@ func (e *Server) allowSmallerStream(ctx context.Context, c Config) error {
 	if err != nil {
 		return err
 	}
-	reserved, limit := int64(info.ReservedStore), info.Config.MaxStore
+	reserved := int64(info.ReservedStore)
+	limit := info.Config.MaxStore
 	newSizeFits := c.MaxStreamBytes > 0 && c.MaxStreamBytes <= limit
 	if reserved <= limit || !newSizeFits {
 		return nil

@@ -41,7 +41,8 @@ func (r *conversationRun) add(conversation, user uint64) (shared bool) {
 	if r.user == 0 {
 		r.user = user
 	}
-	r.conversation, r.severalUsers = conversation, r.severalUsers || user != 0 && user != r.user
+	r.conversation = conversation
+	r.severalUsers = r.severalUsers || user != 0 && user != r.user
 	r.messages++
 	switch {
 	case !r.hadOthers && r.severalUsers:

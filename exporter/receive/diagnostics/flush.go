@@ -84,7 +84,10 @@ func (t *Tracker) Flush(ctx context.Context, log *slog.Logger, publish PublishFu
 			log.Debug("failed to publish the summary of a service's traces; retrying", "service", s.Service, "err", err)
 			continue
 		}
-		s.unpublished, s.publishedFindings, s.published, s.failures = nil, s.findings, s.published+1, 0
+		s.unpublished = nil
+		s.publishedFindings = s.findings
+		s.published++
+		s.failures = 0
 	}
 }
 
@@ -93,17 +96,21 @@ func (t *Tracker) Flush(ctx context.Context, log *slog.Logger, publish PublishFu
 func (t *Tracker) takeChanges(now time.Time) (map[string]*service, *tracesummary.Board) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	services, changed := map[string]*service{}, t.chatEvents.Clone()
+	services := map[string]*service{}
+	changed := t.chatEvents.Clone()
 	for name, s := range t.services {
 		if now.Sub(time.UnixMilli(s.LastSeen)) >= tracesummary.Retention {
 			delete(t.services, name)
 			continue
 		}
-		if t.settle(s, now); s.changed {
+		t.settle(s, now)
+		if s.changed {
 			s.unpublished = new(s.snapshot())
 			changed.Add(*s.unpublished, now)
 		}
-		if s.changed, s.inspected = false, 0; s.unpublished != nil {
+		s.changed = false
+		s.inspected = 0
+		if s.unpublished != nil {
 			services[name] = s
 		}
 	}

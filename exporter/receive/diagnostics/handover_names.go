@@ -24,7 +24,8 @@ const person = `(human|operator|representative|live (agent|chat|support)|person|
 
 // suggestsHandover reports whether the name of a tool suggests that it hands the chat over to a human agent.
 func suggestsHandover(tool string) bool {
-	lower, hinted := strings.ToLower(tool), false
+	lower := strings.ToLower(tool)
+	hinted := false
 	for _, hint := range handoverHint {
 		hinted = hinted || strings.Contains(lower, hint)
 	}

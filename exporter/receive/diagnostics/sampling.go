@@ -78,16 +78,19 @@ func (s *samplingDetector) observe(trace string) (changed bool) {
 		if slices.Contains(s.traces, low) {
 			return false
 		}
-		s.traces, changed = append(s.traces, low), true
+		s.traces = append(s.traces, low)
+		changed = true
 	}
 	mixed := binary.BigEndian.Uint32(id[:]) ^ binary.BigEndian.Uint32(id[4:]) ^ uint32(low>>32) ^ uint32(low)
 	for i, part := range [3]float64{float64(low) / (1 << 64), math.Abs(float64(int64(low))) / (1 << 63), float64(mixed) / (1 << 32)} {
 		if part > s.highest[i] {
-			s.highest[i], changed = part, true
+			s.highest[i] = part
+			changed = true
 		}
 	}
 	if changed && len(s.traces) == samplingWindow && s.oneIn() <= 1 {
-		s.done, s.traces = true, nil
+		s.done = true
+		s.traces = nil
 	}
 	return changed
 }

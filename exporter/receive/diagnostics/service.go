@@ -46,7 +46,8 @@ func newService(receiver, name string, now time.Time) *service {
 // snapshot returns a summary that later changes do not affect.
 func (s *service) snapshot() tracesummary.Summary {
 	summary := s.Summary
-	summary.Counts.Chats, summary.Counts.Users = uint64(len(s.chats)), uint64(len(s.users))
+	summary.Counts.Chats = uint64(len(s.chats))
+	summary.Counts.Users = uint64(len(s.users))
 	summary.Counts.LowerBound = len(s.chats) == maxDistinct || len(s.users) == maxDistinct
 	summary.Evidence = make(map[tracesummary.Check]tracesummary.Evidence, len(s.checks))
 	for name, c := range s.checks {
@@ -87,7 +88,8 @@ func addName(list *[]string, name string) {
 	if name == "" || slices.Contains(*list, name) {
 		return
 	}
-	if name = span.TruncateName(name); name != "" {
+	name = span.TruncateName(name)
+	if name != "" {
 		*list = tracesummary.WithName(*list, strings.Clone(name))
 	}
 }
@@ -233,7 +235,8 @@ func (s *service) observeCall(e *traces.Emitted, arrival time.Time) {
 	}
 	if e.Step.Succeeded() {
 		missing := e.InputTokens+e.OutputTokens == 0
-		if s.record(tracesummary.CallWithoutTokens, missing, arrival); missing {
+		s.record(tracesummary.CallWithoutTokens, missing, arrival)
+		if missing {
 			addName(&s.Names.ModelsNoTokens, e.Name)
 		}
 	}

@@ -115,7 +115,8 @@ func (t *Tracker) receive(spans []*span.Span, path span.Path, chats, limited boo
 		}
 		s.Counts.Spans++
 		s.changed = true
-		if s.inspected++; s.inspected <= maxInspected || !limited {
+		s.inspected++
+		if s.inspected <= maxInspected || !limited {
 			s.inspect(decoded, chats, services.at)
 		}
 	}
@@ -231,7 +232,8 @@ func (t *Tracker) ChatEvent(bot string) {
 // Reports returns a report for each service, based on what this Tracker has seen.
 func (t *Tracker) Reports() []tracesummary.Report {
 	t.mu.Lock()
-	now, board := t.now(), t.chatEvents.Clone()
+	now := t.now()
+	board := t.chatEvents.Clone()
 	for _, s := range t.services {
 		t.settle(s, now)
 		board.Add(s.snapshot(), time.UnixMilli(s.LastSeen))
@@ -249,7 +251,8 @@ func (t *Tracker) settle(s *service, now time.Time) {
 	}
 	for _, c := range s.checks {
 		if !c.Settled && !c.settlesAt.IsZero() && !now.Before(c.settlesAt) {
-			c.Settled, s.changed = true, true
+			c.Settled = true
+			s.changed = true
 		}
 	}
 }

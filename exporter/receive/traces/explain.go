@@ -38,7 +38,8 @@ func Explain(saved []byte, c event.Config, report func(Explanation)) error {
 // none. It processes the requests in order.
 func (x Explainer) Explain(saved []byte, report func(Explanation)) error {
 	var memory Memory
-	chats, decoder := turns.NewAssembler(), span.NewDecoder(x.Attributes)
+	chats := turns.NewAssembler()
+	decoder := span.NewDecoder(x.Attributes)
 	decoder.AlwaysReadMessages = true
 	err := decoder.ReadSaved(saved, func(spans []*span.Span) {
 		var plain, optedIn []*span.Span

@@ -98,7 +98,8 @@ func (d *Disk) Restart() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.generation++
-	d.dead, d.locked = false, false
+	d.dead = false
+	d.locked = false
 }
 
 // PowerCut loses a random part of the unsynced data and lets a new process use the disk.
@@ -196,7 +197,8 @@ func (d *Disk) Lock(name string) (storage.Lock, error) {
 		if d.locked {
 			return storage.ErrLocked
 		}
-		d.locked, h.generation = true, d.generation
+		d.locked = true
+		h.generation = d.generation
 		return nil
 	})
 }
@@ -232,7 +234,8 @@ func (d *Disk) Create(name string) (storage.File, error) {
 func (d *Disk) Open(name string) (storage.File, error) {
 	h := &handle{d: d, name: name}
 	return h, d.call(Open, name, func() error {
-		h.generation, h.inode = d.generation, d.visible[name]
+		h.generation = d.generation
+		h.inode = d.visible[name]
 		if h.inode == nil {
 			return fs.ErrNotExist
 		}
@@ -244,7 +247,8 @@ func (d *Disk) Open(name string) (storage.File, error) {
 func (d *Disk) OpenInPlace(name string) (storage.InPlaceFile, error) {
 	h := &handle{d: d, name: name}
 	return h, d.call(Update, name, func() error {
-		h.generation, h.inode = d.generation, d.visible[name]
+		h.generation = d.generation
+		h.inode = d.visible[name]
 		if h.inode == nil {
 			h.inode = &inode{dirty: map[int]bool{}}
 			d.changeDir(func(names map[string]*inode) { names[name] = h.inode })

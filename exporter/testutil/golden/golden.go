@@ -60,7 +60,8 @@ func Generated(t testing.TB, path, content string) {
 // GeneratedSection is like [Generated] for the part of a Markdown page between the lines <!-- NAME:begin --> and <!-- NAME:end -->.
 func GeneratedSection(t testing.TB, path, name, content string) {
 	t.Helper()
-	begin, end := "<!-- "+name+":begin -->\n", "<!-- "+name+":end -->"
+	begin := "<!-- " + name + ":begin -->\n"
+	end := "<!-- " + name + ":end -->"
 	before, rest, _ := strings.Cut(read(t, path, "", false), begin)
 	_, after, found := strings.Cut(rest, end)
 	require.True(t, found, "%s must contain the lines %q and %q", path, begin, end)

@@ -68,7 +68,8 @@ func Program(t testing.TB) string {
 	t.Helper()
 	testutil.Slow(t)
 	built.once.Do(func() {
-		if built.dir, built.err = os.MkdirTemp("", "proctest-"); built.err == nil {
+		built.dir, built.err = os.MkdirTemp("", "proctest-")
+		if built.err == nil {
 			built.err = Build("github.com/bot-exporter/bot-exporter/cmd/bot-exporter", built.dir)
 		}
 	})
@@ -90,7 +91,8 @@ func Build(pkg, dir string) error {
 func goCommand(args ...string) ([]byte, error) {
 	var stderr strings.Builder
 	cmd := exec.Command("go", args...)
-	cmd.Env, cmd.Stderr = append(os.Environ(), "CGO_ENABLED=0"), &stderr
+	cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	cmd.Stderr = &stderr
 	out, err := cmd.Output()
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w\n%s", cmd, err, &stderr)
@@ -104,7 +106,8 @@ func BuildRelease(t testing.TB, commit, dir string) string {
 	t.Helper()
 	testutil.Slow(t)
 	top := strings.TrimSpace(Run(t, exec.Command("git", "rev-parse", "--show-toplevel")))
-	source, path := filepath.Join(dir, commit+".tar"), filepath.Join(dir, commit)
+	source := filepath.Join(dir, commit+".tar")
+	path := filepath.Join(dir, commit)
 	if out, err := exec.Command("git", "-C", top, "archive", "--output="+source, commit).CombinedOutput(); err != nil {
 		t.Skipf("this clone does not have %s: %s", commit, out)
 	}

@@ -49,7 +49,8 @@ type Process struct {
 func Start(t testing.TB, cmd *exec.Cmd) *Process {
 	t.Helper()
 	p := &Process{t: t, cmd: cmd, exited: make(chan struct{})}
-	cmd.Stdout, cmd.Stderr = &p.Out, &p.Err
+	cmd.Stdout = &p.Out
+	cmd.Stderr = &p.Err
 	cmd.WaitDelay = Timeout // in case child processes keep the output pipes open
 	require.NoError(t, cmd.Start())
 	go func() { _ = cmd.Wait(); close(p.exited) }()

@@ -11,7 +11,8 @@ import (
 // Value returns the sum of a metric's series in a scrape response, counting only series whose
 // labels contain all the given substrings. It returns -1 if no series matches.
 func Value(response, metric string, labels ...string) float64 {
-	total, found := 0.0, false
+	total := 0.0
+	found := false
 lines:
 	for line := range strings.Lines(response) {
 		rest, ok := strings.CutPrefix(line, metric)
@@ -25,7 +26,8 @@ lines:
 		}
 		v, err := strconv.ParseFloat(strings.TrimSpace(rest[strings.LastIndexByte(rest, ' '):]), 64)
 		if err == nil {
-			total, found = total+v, true
+			total += v
+			found = true
 		}
 	}
 	if !found {

@@ -57,7 +57,8 @@ func (f *model) applyMessage(ev timedEvent, key ChatKey, c *chat, seen *seenUser
 	isPart := false
 	if c != nil {
 		if last := c.lastMessage[sender]; last != nil && last.id != "" && last.id == ev.Message {
-			m, isPart = last, true
+			m = last
+			isPart = true
 		}
 		c.lastMessage[sender] = m
 	}
@@ -152,6 +153,7 @@ func (f *model) userWrote(c *chat, ev timedEvent) {
 		last.used = true
 		c.reply = reply{messages: []*message{last.message}}
 	default:
-		c.waitsForAnswer, c.unanswered = true, ev.at
+		c.waitsForAnswer = true
+		c.unanswered = ev.at
 	}
 }

@@ -244,7 +244,8 @@ func (s *stories) handover() {
 // event. The gap between their arrivals is often within a nanosecond of reorderWindow, the longest
 // gap at which such events are still matched.
 func (s *stories) reorderLastTwo() {
-	first, last := &s.events[len(s.events)-2], &s.events[len(s.events)-1]
+	first := &s.events[len(s.events)-2]
+	last := &s.events[len(s.events)-1]
 	first.late = max(0, last.at.Sub(first.at)) +
 		s.oneOf(0, 600*time.Millisecond, reorderWindow-1, reorderWindow, reorderWindow, reorderWindow+1)
 	last.late = 0

@@ -18,7 +18,8 @@ func QuietStories(seed int64, lines int) (messages []Message, users []string) {
 	clock := events[0].at
 	for i, ev := range events {
 		for ; ev.at.Sub(clock) > 20*time.Hour; clock = clock.Add(20 * time.Hour) {
-			messages, users = append(messages, Tick(clock.Add(20*time.Hour))), append(users, "")
+			messages = append(messages, Tick(clock.Add(20*time.Hour)))
+			users = append(users, "")
 		}
 		clock = ev.at
 		data := ev.data.without("env")
@@ -31,7 +32,8 @@ func QuietStories(seed int64, lines int) (messages []Message, users []string) {
 			{"specversion", `"1.0"`}, {"id", quote(fmt.Sprint("e", i))}, {"source", `"s"`}, {"type", quote("bot." + ev.kind)},
 			{"time", quote(ev.at.Format(time.RFC3339Nano))}, {"data", data.json()},
 		}
-		messages, users = append(messages, Message{Stored: ev.at, Payload: line.line()}), append(users, ev.user)
+		messages = append(messages, Message{Stored: ev.at, Payload: line.line()})
+		users = append(users, ev.user)
 	}
 	return messages, users
 }

@@ -39,10 +39,12 @@ func (s *stories) deliver(events []storyEvent, lines int, ties bool) []byte {
 	for i := range lines {
 		one := sent[i]
 		clock = s.latest(clock, one.stored)
-		stored, eventTime := one.stored, one.event.at
+		stored := one.stored
+		eventTime := one.event.at
 		if !ties { // make the times unique
 			offset := time.Duration(i)
-			stored, eventTime = one.stored.Truncate(time.Millisecond).Add(offset), one.event.at.Truncate(time.Millisecond).Add(offset)
+			stored = one.stored.Truncate(time.Millisecond).Add(offset)
+			eventTime = one.event.at.Truncate(time.Millisecond).Add(offset)
 		}
 		if ties && i > 0 && s.chance(1) {
 			stored = clock.Add(s.oneOf(24*time.Hour, 24*time.Hour+1, 25*time.Hour, 410*24*time.Hour))

@@ -42,7 +42,8 @@ func Shrink[T any](list []T, differ func([]T) bool) []T {
 		for from := 0; from+size <= len(kept); {
 			without := slices.Concat(kept[:from], kept[from+size:])
 			if differ(without) {
-				kept, removed = without, true
+				kept = without
+				removed = true
 			} else {
 				from += size
 			}
@@ -60,7 +61,8 @@ func Shrink[T any](list []T, differ func([]T) bool) []T {
 func prefix[T any](list []T, differ func([]T) bool) []T {
 	low, high := 0, min(64, len(list)) // bounds of the binary search for the prefix length
 	for high < len(list) && !differ(list[:high]) {
-		low, high = high+1, min(2*high, len(list))
+		low = high + 1
+		high = min(2*high, len(list))
 	}
 	for low < high {
 		if middle := (low + high) / 2; differ(list[:middle]) {

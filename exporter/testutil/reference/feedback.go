@@ -97,7 +97,8 @@ func (f *model) rate(key ChatKey, c *chat, ev timedEvent, p pair) {
 		c.addToMix(before, -1)
 		c.addToMix(rating, 1)
 	}
-	m.rating, m.session = rating, session
+	m.rating = rating
+	m.session = session
 }
 
 func (f *model) isRated(key ChatKey, message string) bool {

@@ -48,14 +48,16 @@ func (c *chat) cause(ev timedEvent) string {
 // did not happen before the request.
 func (f *model) requestTakeover(c *chat, ev timedEvent) {
 	if !c.askedForTakeover {
-		c.askedForTakeover, c.firstTakeover = true, ev.at
+		c.askedForTakeover = true
+		c.firstTakeover = ev.at
 	}
 	if c.waits || c.operatorPresent {
 		return
 	}
 	last := c.lastAcceptance
 	if last == nil || last.used || f.clock.Sub(last.applied) > reorderWindow || last.at.Before(ev.at) {
-		c.waits, c.waitingSince = true, ev.at
+		c.waits = true
+		c.waitingSince = ev.at
 		return
 	}
 	last.used = true

@@ -59,7 +59,8 @@ func (f *model) limitPerPair(metric string, p pair, label, value string, limit i
 	if f.lastUse[p.scope(label)] == nil {
 		f.lastUse[p.scope(label)] = map[string]time.Time{}
 	}
-	used, value := f.lastUse[p.scope(label)], cleanLabel(value)
+	used := f.lastUse[p.scope(label)]
+	value = cleanLabel(value)
 	for _, known := used[value]; !known && len(used) >= limit; {
 		oldest := slices.MinFunc(slices.Sorted(maps.Keys(used)), func(a, b string) int { return used[a].Compare(used[b]) })
 		if !f.hasPassed(used[oldest], 30*day) {

@@ -74,7 +74,8 @@ func (o Options) isMessenger(channel string) bool {
 // timeoutOf returns the idle timeout that deploy/docs/reference/kpis.md specifies for a channel, or 0 if it
 // specifies none.
 func timeoutOf(channel string) time.Duration {
-	switch channel = strings.ToLower(channel); {
+	channel = strings.ToLower(channel)
+	switch {
 	case channel == "web":
 		return 30 * time.Minute
 	case channel == "voice":

@@ -13,7 +13,8 @@ var labelPattern = regexp.MustCompile(`\w+="(?:[^"\\]|\\.)*"`)
 // argument, the result of [Compute]. It omits series whose value is 0. It also omits metrics whose
 // names do not occur in that result, because the reference does not implement every metric.
 func ParseScrape(text string, wanted map[string]float64) map[string]float64 {
-	implemented, all := map[string]bool{}, map[string]float64{}
+	implemented := map[string]bool{}
+	all := map[string]float64{}
 	for id := range wanted {
 		implemented[nameOf(id)] = true
 	}
@@ -22,7 +23,8 @@ func ParseScrape(text string, wanted map[string]float64) map[string]float64 {
 		if i < 0 || line[0] == '#' || !implemented[nameOf(line[:i])] {
 			continue
 		}
-		id, value := line[:i], strings.TrimSpace(line[i:])
+		id := line[:i]
+		value := strings.TrimSpace(line[i:])
 		if name := nameOf(id); name != id {
 			pairs := labelPattern.FindAllString(id[len(name):], -1)
 			slices.Sort(pairs)

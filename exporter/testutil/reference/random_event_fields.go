@@ -42,7 +42,8 @@ func (g *generator) chatKey() members {
 	if g.chat != nil && g.chance(90) {
 		return g.chat
 	}
-	bot, channel := g.number("shop", 2, 300), g.pick("web", "web", "web", "whatsapp", "WhatsApp", "voice", "tele\"gram\\", " web ", "sms")
+	bot := g.number("shop", 2, 300)
+	channel := g.pick("web", "web", "web", "whatsapp", "WhatsApp", "voice", "tele\"gram\\", " web ", "sms")
 	if g.wide {
 		channel = g.pick("web", "web", "whatsapp", g.number("channel", 1, 40))
 	}

@@ -116,7 +116,8 @@ func (m members) json() string {
 func (g *generator) line(i int) []byte {
 	g.advanceTime()
 	kind := g.kind()
-	data, envelope := g.data(kind), g.envelope(i, kind)
+	data := g.data(kind)
+	envelope := g.envelope(i, kind)
 	if i == 0 { // the first line must have a stored time, because it moves stream time away from 1970
 		return append(envelope[:4], member{"storedtime", quote(g.timestamp(g.stored))}, member{"data", data.json()}).line()
 	}

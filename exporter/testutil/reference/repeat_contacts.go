@@ -21,7 +21,8 @@ type contact struct {
 func (f *model) assignToPerson(c *chat, ev timedEvent) {
 	p := f.personOf(personKey{c.key.Bot, c.key.Channel, c.known.user}, f.seenAt(ev))
 	if previous := p.lastChat; previous != nil {
-		previous.hasNext, previous.nextStart = true, c.first
+		previous.hasNext = true
+		previous.nextStart = c.first
 		f.judge(previous, f.currentPair(c))
 	}
 	c.contact = &contact{}
@@ -31,7 +32,8 @@ func (f *model) assignToPerson(c *chat, ev timedEvent) {
 // closeContact records the outcome of a chat that closes, if the chat belongs to a person.
 func (f *model) closeContact(c *chat, outcome string) {
 	if c.contact != nil {
-		c.contact.outcome, c.contact.last = outcome, c.last
+		c.contact.outcome = outcome
+		c.contact.last = c.last
 		f.judge(c.contact, c.pair)
 	}
 }

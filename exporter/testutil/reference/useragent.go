@@ -32,7 +32,8 @@ var (
 // Decision: Explicit device and browser values are free-form, and only the label limits apply to
 // them.
 func (ev timedEvent) deviceAndBrowser() (device, browser string) {
-	device, browser = ev.Device, ev.Browser
+	device = ev.Device
+	browser = ev.Browser
 	if ev.UserAgent == "" {
 		return device, browser
 	}

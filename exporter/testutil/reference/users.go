@@ -74,7 +74,8 @@ func (f *model) identify(ev timedEvent, c *chat) identity {
 	id := named
 	if c != nil {
 		if named.user != "" && named.user != c.known.user {
-			named.device, named.browser = firstOf(named.device, c.known.device), firstOf(named.browser, c.known.browser)
+			named.device = firstOf(named.device, c.known.device)
+			named.browser = firstOf(named.browser, c.known.browser)
 		}
 		remember(&c.known.user, named.user)
 		remember(&c.known.device, named.device)
@@ -169,7 +170,8 @@ func (f *model) rename(key personKey, before person, named, now identity) {
 	f.moveToPair(from, u, f.pairOf(key.bot, key.channel))
 	delete(f.users, from)
 	f.users[to] = u
-	u.series.device, u.series.browser = device, browser
+	u.series.device = device
+	u.series.browser = browser
 	for day, messages := range f.days {
 		if day.userKey == from {
 			delete(f.days, day)

@@ -33,7 +33,9 @@ var Start = time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 // line with only a time advances stream time without an event.
 func Read(t testing.TB, text string) (list []Event) {
 	t.Helper()
-	decoder, day, last := event.NewDecoder(event.Config{}), Start, Start
+	decoder := event.NewDecoder(event.Config{})
+	day := Start
+	last := Start
 	for line := range strings.Lines(text) {
 		line = strings.TrimSpace(line)
 		if line == "" {
@@ -51,7 +53,8 @@ func Read(t testing.TB, text string) (list []Event) {
 		}
 		at := clock(stored)
 		if at.Before(last) {
-			day, at = day.AddDate(0, 0, 1), at.AddDate(0, 0, 1)
+			day = day.AddDate(0, 0, 1)
+			at = at.AddDate(0, 0, 1)
 		}
 		last = at
 		e := Event{Stored: at.UnixNano()}

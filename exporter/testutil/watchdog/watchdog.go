@@ -24,7 +24,8 @@ const maxPrintedBytes = 4 << 10
 //
 //	defer watchdog.Watch(input)()
 func Watch(inputs ...any) (done func()) {
-	from, ended := cpuTime(), make(chan struct{})
+	from := cpuTime()
+	ended := make(chan struct{})
 	go func() {
 		for left := cpuLimit; left > 0; left = from + cpuLimit - cpuTime() {
 			select {

@@ -77,14 +77,17 @@ func (h *History) Progress() (done, all uint64) {
 // and the new value as encoded by encodeDelta.
 func (h *History) appendSegment(s *Segment) error {
 	index := segmentIndex{first: s.First, steps: s.Steps, begin: h.size}
-	h.Series, h.families = 0, h.families[:0]
+	h.Series = 0
+	h.families = h.families[:0]
 	var b []byte
 	var words []uint64
 	for i := range s.Families {
 		fam := &s.Families[i]
 		for series := range fam.labels {
-			changes, step := fam.changesOf(series), uint32(0)
-			b, words = binary.AppendUvarint(b[:0], uint64(len(changes))), words[:0]
+			changes := fam.changesOf(series)
+			step := uint32(0)
+			b = binary.AppendUvarint(b[:0], uint64(len(changes)))
+			words = words[:0]
 			for _, c := range changes {
 				b = binary.AppendUvarint(b, uint64(c.step-step))
 				step = c.step
@@ -96,12 +99,15 @@ func (h *History) appendSegment(s *Segment) error {
 			h.size += int64(len(b))
 			index.samples += (s.Steps - int(changes[0].step)) * fam.parts
 		}
-		index.ends, index.seriesCounts = append(index.ends, h.size), append(index.seriesCounts, len(fam.labels))
+		index.ends = append(index.ends, h.size)
+		index.seriesCounts = append(index.seriesCounts, len(fam.labels))
 		h.families = append(h.families, Family{Def: fam.Def, parts: fam.parts, labels: fam.labels})
 		h.Series += len(fam.labels) * fam.parts
 	}
 	h.samplesRecorded += index.samples
-	h.Steps, h.Samples, h.segments = h.Steps+index.steps, h.samplesRecorded, append(h.segments, index)
+	h.Steps += index.steps
+	h.Samples = h.samplesRecorded
+	h.segments = append(h.segments, index)
 	return nil
 }
 
@@ -118,7 +124,8 @@ func (fam *Family) encodeDelta(b []byte, old, words []uint64) (out []byte, now [
 		if w != old[i] {
 			b = binary.AppendUvarint(b, uint64(i-last))
 			b = binary.AppendUvarint(b, fam.reverseFloatBits(i, w^old[i]))
-			old[i], last = w, i
+			old[i] = w
+			last = i
 		}
 	}
 	return append(b, 0), old
@@ -189,7 +196,8 @@ func (h *History) readSegment(i int, s *Segment) (*Segment, error) {
 		s = &Segment{Step: h.step, Families: slices.Clone(h.families)}
 	}
 	index := &h.segments[i]
-	s.First, s.Steps = index.first, index.steps
+	s.First = index.first
+	s.Steps = index.steps
 	in := h.newReader(index.begin, index.ends[len(index.ends)-1], 1<<20)
 	for k := range s.Families {
 		s.Families[k].labels = h.families[k].labels[:index.seriesCounts[k]]
@@ -204,7 +212,9 @@ func (h *History) readSegment(i int, s *Segment) (*Segment, error) {
 // it also drops the values from each series' cutoff time on (join.end), and shifts the rest to
 // match Prometheus (join.offsets).
 func (fam *Family) readSeries(in *changeReader, s *Segment) {
-	fam.changes, fam.starts, fam.words = fam.changes[:0], append(fam.starts[:0], 0), fam.words[:0]
+	fam.changes = fam.changes[:0]
+	fam.starts = append(fam.starts[:0], 0)
+	fam.words = fam.words[:0]
 	for series := range fam.labels {
 		steps := s.stepCount(fam, series)
 		in.nextSeries(fam, func(step int, words []uint64) {
@@ -248,7 +258,8 @@ func (h *History) newFamilyReader(i int) *familyReader {
 func (r *familyReader) eachRun(i int, f func(from, to int, words []uint64) error) (err error) {
 	first := 0
 	for k := range r.readers {
-		at, in := &r.history.segments[k], &r.readers[k]
+		at := &r.history.segments[k]
+		in := &r.readers[k]
 		if i < at.seriesCounts[r.index] {
 			begin := -1
 			end := func(step int) {
@@ -258,7 +269,8 @@ func (r *familyReader) eachRun(i int, f func(from, to int, words []uint64) error
 			}
 			in.nextSeries(r.Family, func(step int, words []uint64) {
 				end(step)
-				begin, r.words = step, append(r.words[:0], words...)
+				begin = step
+				r.words = append(r.words[:0], words...)
 			})
 			end(at.steps)
 			if err == nil {

@@ -110,15 +110,18 @@ func findContinuation(d *metric.Def, common []Label, first map[uint64]sample, me
 		if !ok {
 			s = sample{math.MaxInt64, math.NaN()}
 		}
-		next.at, next.values = min(next.at, s.at), append(next.values, s.v)
+		next.at = min(next.at, s.at)
+		next.values = append(next.values, s.v)
 	}
 	if native, ok := first[part{name: d.Name}.labels(common).Hash()]; ok {
-		next.at, next.values[last] = min(next.at, native.at), native.v
+		next.at = min(next.at, native.at)
+		next.values[last] = native.v
 	}
 	// An older release may have counted the same events under different label names or values. The
 	// backfill therefore ends when any series of the metric starts, so that those events are not
 	// counted twice.
-	next.seriesStart, next.at = next.at, min(next.at, metricStart)
+	next.seriesStart = next.at
+	next.at = min(next.at, metricStart)
 	return next
 }
 
@@ -156,11 +159,13 @@ func (r *familyReader) computeJoin(series int, times []int64, next continuation,
 	var atJoin, afterJoin []uint64
 	first, _ := slices.BinarySearch(times, next.seriesStart)
 	value := next.values[len(next.values)-1]
-	begin, risen := len(times), false
+	begin = len(times)
+	risen := false
 	err = r.eachRun(series, func(from, upcoming int, words []uint64) error {
 		begin = min(begin, from)
 		if v := math.Float64frombits(words[r.parts-1]); v > 0 && !risen {
-			if risen = true; !j.gauge && (from == first || from == first-1) && 0 < value && value <= v {
+			risen = true
+			if !j.gauge && (from == first || from == first-1) && 0 < value && value <= v {
 				j.zerosEnd = times[from]
 			}
 		}
@@ -178,7 +183,8 @@ func (r *familyReader) computeJoin(series int, times []int64, next continuation,
 	}
 	offsets := make([]float64, r.parts)
 	for p, v := range next.values {
-		current, upcoming := math.Float64frombits(atJoin[p]), math.Float64frombits(afterJoin[p])
+		current := math.Float64frombits(atJoin[p])
+		upcoming := math.Float64frombits(afterJoin[p])
 		// If Prometheus has a different value for the first-event timestamp metric, its counters
 		// started at another time. Shift the backfilled timestamp to match.
 		isFirstEvent := r.Def == self.FirstEvent && !math.IsNaN(v)

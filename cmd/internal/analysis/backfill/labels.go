@@ -43,7 +43,8 @@ func ParseLabels(constant map[string]string, list []string, warn func(text strin
 			literal = append(literal, Label{Name: name, Value: value})
 		}
 		var invalid error
-		if all, invalid = mergeLabels(constant, literal); invalid != nil {
+		all, invalid = mergeLabels(constant, literal)
+		if invalid != nil {
 			return nil, err
 		}
 		warnings = []string{fmt.Sprintf("failed to parse --label as a list of labels: %s; using everything after the first "+
@@ -60,13 +61,16 @@ func ParseLabels(constant map[string]string, list []string, warn func(text strin
 func splitLabels(list []string) (all []Label, warnings []string, err error) {
 	for rest := ""; rest != "" || len(list) > 0; {
 		if rest == "" {
-			rest, list = list[0], list[1:]
+			rest = list[0]
+			list = list[1:]
 		}
 		found := labelPattern.FindStringSubmatch(rest)
 		if found == nil {
 			return nil, nil, fmt.Errorf("expected name=value, such as job=bot-exporter, but got %q", rest)
 		}
-		name, value, unquoted := strings.TrimSpace(found[1]), found[2]+found[3], found[4]
+		name := strings.TrimSpace(found[1])
+		value := found[2] + found[3]
+		unquoted := found[4]
 		if value == "" {
 			value = strings.Trim(unquoted, " \t\u00a0“”„‟‘’‚‛«»‹›") // includes the quotes that word processors insert
 		}
@@ -90,7 +94,8 @@ func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
 	var all []Label
 	seen := map[string]bool{}
 	for name, value := range constant {
-		all, seen[name] = append(all, Label{Name: name, Value: value}), true
+		all = append(all, Label{Name: name, Value: value})
+		seen[name] = true
 	}
 	for _, l := range given {
 		switch {
@@ -103,7 +108,8 @@ func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
 		case seen[l.Name]:
 			return nil, fmt.Errorf("label %s is set more than once", l.Name)
 		}
-		all, seen[l.Name] = append(all, l), true
+		all = append(all, l)
+		seen[l.Name] = true
 	}
 	sortLabels(all)
 	return all, nil

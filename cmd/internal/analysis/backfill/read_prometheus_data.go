@@ -109,7 +109,8 @@ func (s *dataDir) readWAL(dir string, names map[string]bool) error {
 		return err
 	}
 	defer files.Close()
-	in, decoder := wlog.NewReader(files), record.NewDecoder(labels.NewSymbolTable(), slog.New(slog.DiscardHandler))
+	in := wlog.NewReader(files)
+	decoder := record.NewDecoder(labels.NewSymbolTable(), slog.New(slog.DiscardHandler))
 	series := map[chunks.HeadSeriesRef]*walSeries{}
 	for in.Next() {
 		switch r := in.Record(); decoder.Type(r) {
@@ -124,7 +125,8 @@ func (s *dataDir) readWAL(dir string, names map[string]bool) error {
 					if l.appender, err = l.chunk.Appender(); err != nil {
 						return err
 					}
-					series[rec.Ref], s.wal[name] = l, append(s.wal[name], l)
+					series[rec.Ref] = l
+					s.wal[name] = append(s.wal[name], l)
 				}
 			}
 		case record.Samples, record.SamplesV2:
@@ -214,7 +216,8 @@ func (b *storedBlock) eachSeries(ctx context.Context, name string, matchers []La
 					continue
 				}
 				var chunk chunkenc.Chunk
-				if chunk, _, err = b.chunks.ChunkOrIterable(m); err != nil || !yieldSamples(chunk, deleted, from, yield) {
+				chunk, _, err = b.chunks.ChunkOrIterable(m)
+				if err != nil || !yieldSamples(chunk, deleted, from, yield) {
 					return
 				}
 			}

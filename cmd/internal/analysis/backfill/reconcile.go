@@ -33,7 +33,9 @@ const lookback = 5 * 60 * 1000
 //
 // The boolean result reports whether Prometheus also lacks samples after the cutoff.
 func (h *History) Reconcile(ctx context.Context, dir string, target []Label, until time.Time, onlyMissing bool) (more bool, err error) {
-	names, times, limit := map[string]bool{}, h.stepTimes(), until.UnixMilli()+1
+	names := map[string]bool{}
+	times := h.stepTimes()
+	limit := until.UnixMilli() + 1
 	for i := range h.families {
 		for _, name := range seriesNames(h.families[i].Def) {
 			names[name] = true
@@ -44,13 +46,16 @@ func (h *History) Reconcile(ctx context.Context, dir string, target []Label, unt
 		return false, err
 	}
 	defer db.close()
-	after, found, cumulative := limit, false, cumulativeMetrics()
+	after := limit
+	found := false
+	cumulative := cumulativeMetrics()
 	if onlyMissing {
 		after = times[0] + 1
 	}
 	tolerance := max(h.step*1000, lookback)
 	h.Steps, _ = slices.BinarySearch(times, limit)
-	h.Samples, h.Series = 0, 0
+	h.Samples = 0
+	h.Series = 0
 	for i := range h.families {
 		fam, reader := &h.families[i], h.newFamilyReader(i)
 		fam.joins = make([]join, len(fam.labels))

@@ -77,7 +77,8 @@ func Record(ctx context.Context, set *collectors.Set, r Range, align time.Durati
 	if !r.Until.IsZero() {
 		c.until = r.Until.UnixNano()
 	}
-	if c.last = c.until; r.RecordPastUntil {
+	c.last = c.until
+	if r.RecordPastUntil {
 		c.last = math.MaxInt64
 	}
 	for _, f := range slices.Concat(set.Families(), processMetrics(set)) {
@@ -118,7 +119,9 @@ func (c *Recorder) beforeAdvance(clock int64) {
 		c.next = 0
 	}
 	if c.next == 0 {
-		c.next, c.first, c.advances = max(last, ceil(c.from, c.step)), clock, 0
+		c.next = max(last, ceil(c.from, c.step))
+		c.first = clock
+		c.advances = 0
 	}
 	c.advances++
 	c.recordUntil(clock)

@@ -67,7 +67,8 @@ func NewRemoteWrite(o RemoteOptions) (*RemoteWrite, error) {
 func (w *RemoteWrite) Write(ctx context.Context, h *History) (err error) {
 	var s *Segment
 	for i := range h.segments {
-		if s, err = h.readSegment(i, s); err == nil {
+		s, err = h.readSegment(i, s)
+		if err == nil {
 			err = w.sendSegment(ctx, s)
 		}
 		if err != nil {

@@ -49,10 +49,12 @@ func newSegment(families []*recordedFamily, step time.Duration) *Segment {
 }
 
 func (s *Segment) reset(at int64) {
-	s.First, s.Steps = at/1e9, 0
+	s.First = at / 1e9
+	s.Steps = 0
 	for i := range s.Families {
 		fam := &s.Families[i]
-		fam.unsorted, fam.words = fam.unsorted[:0], fam.words[:0]
+		fam.unsorted = fam.unsorted[:0]
+		fam.words = fam.words[:0]
 	}
 }
 

@@ -135,7 +135,8 @@ func (b *BlockWriter) Write(ctx context.Context, h *History) (err error) {
 	b.buildRows(h)
 	var s *Segment
 	for i := range slices.Backward(h.segments) {
-		if s, err = h.readSegment(i, s); err == nil {
+		s, err = h.readSegment(i, s)
+		if err == nil {
 			err = context.Cause(ctx)
 		}
 		if err == nil && s.Steps > 0 {
@@ -151,7 +152,8 @@ func (b *BlockWriter) Write(ctx context.Context, h *History) (err error) {
 func (b *BlockWriter) writeSegment(ctx context.Context, s *Segment) error {
 	m := blockMeta{MinTime: s.time(0), MaxTime: s.time(s.Steps-1) + 1, Version: 1}
 	m.ULID = b.blockID(s, m.MaxTime)
-	m.Compaction.Level, m.Compaction.Sources = 1, []string{m.ULID}
+	m.Compaction.Level = 1
+	m.Compaction.Sources = []string{m.ULID}
 	m.Compaction.Hints = []string{outOfOrderHint}
 	if b.existing[m.ULID] {
 		b.Skipped++

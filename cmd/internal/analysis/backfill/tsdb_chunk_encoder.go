@@ -26,7 +26,8 @@ type chunkEncoder struct {
 
 // startSegment prepares the encoder for the series of s.
 func (e *chunkEncoder) startSegment(s *Segment) error {
-	e.segment, e.zeroChunks = s, e.zeroChunks[:0]
+	e.segment = s
+	e.zeroChunks = e.zeroChunks[:0]
 	for from := 0; from < s.Steps; from += samplesPerChunk {
 		c, err := e.floatChunk(&Family{words: []uint64{0}}, []change{{}}, 0, from, min(from+samplesPerChunk, s.Steps))
 		if err != nil {
@@ -40,7 +41,8 @@ func (e *chunkEncoder) startSegment(s *Segment) error {
 func (e *chunkEncoder) encode(r row) ([]chunks.Meta, error) {
 	fam := &e.segment.Families[r.family]
 	e.metas = e.metas[:0]
-	changes, steps := fam.changesOf(r.series), e.segment.stepCount(fam, r.series)
+	changes := fam.changesOf(r.series)
+	steps := e.segment.stepCount(fam, r.series)
 	if r.part == nativePart {
 		e.buckets.reset(fam, changes[len(changes)-1])
 	}
@@ -137,7 +139,8 @@ const maxGap = 2
 // reset replaces the layout with spans that cover the non-empty buckets of the histogram value that
 // c points to.
 func (b *bucketLayout) reset(fam *Family, c change) {
-	b.spans, b.first = b.spans[:0], b.first[:0]
+	b.spans = b.spans[:0]
+	b.first = b.first[:0]
 	h := fam.nativeHistogram(c)
 	end := 0 // bucket index at which the previous span ends, exclusive
 	for i, n := range h.Native {

@@ -186,23 +186,31 @@ func (a *assembler) toMessages(rows []entry) {
 		if asked {
 			a.messages[len(a.messages)-1].score = score
 		}
-		score, asked = 0, false
+		score = 0
+		asked = false
 	}
 	for i := range rows {
 		row := &rows[i]
 		if i > 0 && row.is(userIsChat) && row.at-rows[i-1].at >= visitGap {
 			vote()
 		}
-		score, topic = cmp.Or(row.score, score), cmp.Or(row.topic, topic)
+		score = cmp.Or(row.score, score)
+		topic = cmp.Or(row.topic, topic)
 		m := *row
-		m.rating, m.score, m.topic, m.flags = event.Unrated, 0, topic, row.flags&^isFallback
+		m.rating = event.Unrated
+		m.score = 0
+		m.topic = topic
+		m.flags = row.flags &^ isFallback
 		if row.role == roleUser || a.pairs && row.is(hasText) {
-			m.role, fallback, asked = roleUser, false, true
+			m.role = roleUser
+			fallback = false
+			asked = true
 			a.messages = append(a.messages, m)
 		}
 		fallback = fallback || row.is(isFallback)
 		if row.byBot() {
-			m.role, m.rating = roleBot, row.rating
+			m.role = roleBot
+			m.rating = row.rating
 			m.set(isFallback, fallback)
 		} else if row.role != roleOperator {
 			if n := len(a.messages); n > 0 {
@@ -213,7 +221,8 @@ func (a *assembler) toMessages(rows []entry) {
 		if !a.pairs {
 			m.user = "" // it may be the ID of the bot or the human agent
 		}
-		a.messages, fallback = append(a.messages, m), false
+		a.messages = append(a.messages, m)
+		fallback = false
 	}
 	vote()
 }
@@ -257,7 +266,9 @@ func (a *assembler) moveRatingsToAnswers(rows []entry) {
 			if ofChat && answer != nil {
 				answer.rating = event.Unrated
 			}
-			answer, row.rating, pending = row, cmp.Or(row.rating, pending), event.Unrated
+			answer = row
+			row.rating = cmp.Or(row.rating, pending)
+			pending = event.Unrated
 		case row.role == roleUser && onQuestions:
 			pending = row.rating
 		case row.role == roleSkip && answer != nil:
@@ -277,7 +288,8 @@ func (a *assembler) applyDelays() {
 	for i := range a.messages {
 		m := &a.messages[i]
 		if m.role != roleUser && m.is(hasDelay) && question != nil {
-			if m.at = question.at + m.delay; a.pairs {
+			m.at = question.at + m.delay
+			if a.pairs {
 				m.at = earliest + m.delay // the delay counts from the question in the same row
 			}
 		}
@@ -287,7 +299,8 @@ func (a *assembler) applyDelays() {
 		case m.role == roleUser && question == nil:
 			question = m
 		case m.role != roleUser && question != nil:
-			if a.answers++; m.is(hasDelay) || !a.pairs && m.at > question.at {
+			a.answers++
+			if m.is(hasDelay) || !a.pairs && m.at > question.at {
 				a.timedAnswers++
 			}
 			question = nil

@@ -63,7 +63,8 @@ func isBool(cell string) bool {
 
 // parseNumber parses a finite number with a decimal point or a decimal comma.
 func parseNumber(cell string) (float64, bool) {
-	if cell = narrow(cell); cell == "" || !strings.ContainsRune("+-.0123456789", rune(cell[0])) {
+	cell = narrow(cell)
+	if cell == "" || !strings.ContainsRune("+-.0123456789", rune(cell[0])) {
 		return 0, false
 	}
 	n, err := strconv.ParseFloat(strings.Replace(cell, ",", ".", 1), 64)
@@ -97,7 +98,8 @@ func responseTimeUnit(c *column) (unit time.Duration, ok bool) {
 	for _, key := range c.keys {
 		for _, name := range responseTimeNames {
 			rest, found := strings.CutPrefix(key, name)
-			if unit = units[strings.TrimPrefix(rest, "in")]; found && (rest == "" || unit != 0) {
+			unit = units[strings.TrimPrefix(rest, "in")]
+			if found && (rest == "" || unit != 0) {
 				return unit, !c.outer
 			}
 		}
@@ -141,7 +143,8 @@ func withoutGrouping(number string, unit time.Duration) string {
 	if strings.ContainsAny(number, groupingSpaces) && spaceGrouped.MatchString(number) {
 		return strings.Join(strings.FieldsFunc(number, func(r rune) bool { return strings.ContainsRune(groupingSpaces, r) }), "")
 	}
-	comma, dot := strings.LastIndexByte(number, ','), strings.LastIndexByte(number, '.')
+	comma := strings.LastIndexByte(number, ',')
+	dot := strings.LastIndexByte(number, '.')
 	switch {
 	case comma <= 0:
 		return number
@@ -173,7 +176,8 @@ func dotsGroupThousands(values []string, unit time.Duration, semicolons bool) bo
 		if !dotGrouped.MatchString(v) || unit >= time.Second {
 			return false
 		}
-		if dotted++; dot <= 2 {
+		dotted++
+		if dot <= 2 {
 			short++
 		}
 	}
@@ -215,7 +219,8 @@ type memo[T any] map[string]T
 func (m memo[T]) get(cell string, f func(string) T) T {
 	v, ok := m[cell]
 	if !ok {
-		if v = f(cell); len(m) < 1000 && len(cell) <= 64 {
+		v = f(cell)
+		if len(m) < 1000 && len(cell) <= 64 {
 			m[strings.Clone(cell)] = v
 		}
 	}

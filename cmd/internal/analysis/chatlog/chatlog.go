@@ -26,7 +26,8 @@ import (
 // Read reads a table of messages. If the table is ambiguous, the error lists its columns and shows the flag that resolves the ambiguity.
 func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	o.Zone = cmp.Or(o.Zone, time.UTC)
-	o.Bot, o.Channel = cmp.Or(cleanName(o.Bot), "bot"), cmp.Or(cleanName(o.Channel), "web")
+	o.Bot = cmp.Or(cleanName(o.Bot), "bot")
+	o.Channel = cmp.Or(cleanName(o.Channel), "web")
 	r, err := rows.NewReader(in)
 	if err != nil {
 		return nil, err

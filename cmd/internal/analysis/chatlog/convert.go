@@ -98,7 +98,8 @@ func (c *converter) chooseScales() error {
 			c.warn("Column %s is not used, because another column has the CSAT scores.", name)
 		default:
 			*chosen, done[candidate.meaning] = chosenScale{s, slices.Index(c.scores, candidate)}, true
-			c.of[s.meaning], c.filled[s.meaning] = []*column{candidate.column}, true
+			c.of[s.meaning] = []*column{candidate.column}
+			c.filled[s.meaning] = true
 			c.unreadable[s.meaning] = candidate.counts[markText]
 		}
 	}

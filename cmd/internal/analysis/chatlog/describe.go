@@ -22,7 +22,9 @@ func describeSkipped(skipped map[string]int) string {
 func describe(c *converter, a *assembler) {
 	s := c.summary
 	s.First, s.Last = a.log.period(a.options.Zone)
-	s.HasUsers, s.HasBots, s.HasChannels = c.filled[colUser], c.filled[colBot], c.filled[colChannel]
+	s.HasUsers = c.filled[colUser]
+	s.HasBots = c.filled[colBot]
+	s.HasChannels = c.filled[colChannel]
 	s.HasFallbacks = c.filled[colFallback] || c.filled[colIntent]
 	s.HasResponseTimes = 2*a.timedAnswers > a.answers
 	s.AlwaysAnswered = a.pairs && c.withoutAnswer == 0
@@ -80,7 +82,8 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 	}
 	switch m {
 	case colTime:
-		if note = c.times.Describe(); a.reversed {
+		note = c.times.Describe()
+		if a.reversed {
 			note += ", newest first"
 		}
 		return note, true

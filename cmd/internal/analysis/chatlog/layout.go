@@ -95,14 +95,16 @@ func (l *layout) open(m meaning) bool { return !l.given[m] && len(l.of[m]) == 0 
 func (l *layout) use(m meaning, columns ...*column) {
 	for _, c := range columns {
 		if c != nil {
-			c.used, l.of[m] = true, append(l.of[m], c)
+			c.used = true
+			l.of[m] = append(l.of[m], c)
 		}
 	}
 }
 
 // assign applies one value of the flag --column.
 func (l *layout) assign(m meaning, name string) error {
-	if l.given[m] = true; name == "" {
+	l.given[m] = true
+	if name == "" {
 		return nil
 	}
 	if i := strings.LastIndexByte(name, ':'); m == colResponseTime && i > 0 && units[name[i+1:]] != 0 {
@@ -110,7 +112,8 @@ func (l *layout) assign(m meaning, name string) error {
 	}
 	c := l.lookUp(name)
 	if m == colText || m == colQuestion || m == colAnswer {
-		if l.useParent(m, name); len(l.of[m]) > 0 {
+		l.useParent(m, name)
+		if len(l.of[m]) > 0 {
 			return nil
 		}
 	}
@@ -157,7 +160,8 @@ func (l *layout) useParent(m meaning, parent string) {
 
 func (l *layout) addScore(c *column, m meaning, given bool) {
 	if len(l.scores) < maxScoreColumns {
-		c.used, l.scores = true, append(l.scores, &scoreColumn{column: c, meaning: m, given: given, parsed: memo[mark]{}})
+		c.used = true
+		l.scores = append(l.scores, &scoreColumn{column: c, meaning: m, given: given, parsed: memo[mark]{}})
 	}
 }
 

@@ -25,11 +25,14 @@ type Log struct {
 // add stores the message m, whose encoding is record.
 func (l *Log) add(key spool.Key, m *entry, record []byte) error {
 	if l.events == 0 {
-		l.first, l.last = m.at, m.at
+		l.first = m.at
+		l.last = m.at
 	}
-	l.first, l.last = min(l.first, m.at), max(l.last, m.at)
+	l.first = min(l.first, m.at)
+	l.last = max(l.last, m.at)
 	l.fingerprint += xxhash.Sum64(record)
-	if l.events++; m.rating != event.Unrated {
+	l.events++
+	if m.rating != event.Unrated {
 		l.events++
 	}
 	if m.is(isHandover) {
@@ -63,7 +66,9 @@ func (l *Log) Each(f func(line int, e *event.Event) error) error {
 			e.Input = m.input
 		case roleBot:
 			begin(event.MessageBot)
-			if e.Fallback, e.Reviewable = m.is(isFallback), l.reviewable; l.reviewable {
+			e.Fallback = m.is(isFallback)
+			e.Reviewable = l.reviewable
+			if l.reviewable {
 				e.Message = e.ID
 			}
 		default:
@@ -73,7 +78,8 @@ func (l *Log) Each(f func(line int, e *event.Event) error) error {
 		err := f(int(m.line), &e)
 		if err == nil && m.rating != event.Unrated {
 			begin(event.FeedbackGiven)
-			e.Message, e.Rating = message, m.rating
+			e.Message = message
+			e.Rating = m.rating
 			err = f(int(m.line), &e)
 		}
 		if err == nil && m.is(isHandover) {
@@ -83,7 +89,8 @@ func (l *Log) Each(f func(line int, e *event.Event) error) error {
 		}
 		if err == nil && m.score != 0 {
 			begin(event.CSATSubmitted)
-			e.Score, e.Scale = m.score, l.csatScale
+			e.Score = m.score
+			e.Scale = l.csatScale
 			err = f(int(m.line), &e)
 		}
 		return err

@@ -109,7 +109,8 @@ func (d *orderDetector) positionsAgree(areIDs bool) bool {
 // orderTies puts the rows with equal times into the order of the conversation.
 func (a *assembler) orderTies(rows []entry) {
 	for len(rows) > 0 {
-		n, positioned := 1, a.usePositions && rows[0].is(hasPosition)
+		n := 1
+		positioned := a.usePositions && rows[0].is(hasPosition)
 		for ; n < len(rows) && rows[n].at == rows[0].at; n++ {
 			positioned = positioned && rows[n].is(hasPosition)
 		}

@@ -55,13 +55,14 @@ func (l *layout) findAuthors() error {
 func (l *layout) findPair() bool {
 	question, questionParent := l.findContent(colQuestion, questionNames, vagueQuestionNames)
 	answer, answerParent := l.findContent(colAnswer, answerNames, vagueAnswerNames)
-	hasQuestion, hasAnswer := len(l.of[colQuestion])+len(question) > 0 || questionParent != "",
-		len(l.of[colAnswer])+len(answer) > 0 || answerParent != ""
+	hasQuestion := len(l.of[colQuestion])+len(question) > 0 || questionParent != ""
+	hasAnswer := len(l.of[colAnswer])+len(answer) > 0 || answerParent != ""
 	if (!hasQuestion || !hasAnswer) && !l.given[colQuestion] && !l.given[colAnswer] && !slices.ContainsFunc(l.columns, textNames.has) {
 		// If no other column has text, a pair such as "user" and "bot" must hold the messages, however short they are.
 		isText := func(c *column) bool { return c.filled() && !c.outer && !c.mostly(isNumber) && !c.mostly(isBool) }
 		question, answer = vagueQuestionNames.best(l.columns, isText), vagueAnswerNames.best(l.columns, isText)
-		hasQuestion, hasAnswer = len(question) > 0, len(answer) > 0
+		hasQuestion = len(question) > 0
+		hasAnswer = len(answer) > 0
 	}
 	if !hasQuestion || !hasAnswer {
 		return false
@@ -115,7 +116,8 @@ func (l *layout) findTimes() error {
 	}
 	if l.open(colDate) && !hasTimes(c) && c.mostly(times.LooksLikeClock) {
 		isDate := func(c *column) bool { return c.mostly(times.LooksLikeDate) }
-		if l.use(colDate, cmp.Or(first(timeNames.best(l.columns, isDate)), l.only(isDate))); l.open(colDate) {
+		l.use(colDate, cmp.Or(first(timeNames.best(l.columns, isDate)), l.only(isDate)))
+		if l.open(colDate) {
 			return l.refuse("column %s has only the time of day; add --column date=NAME", display(c.name))
 		}
 	}
@@ -293,7 +295,8 @@ func (l *layout) findResponseTime() error {
 	}
 	if c := l.column(colResponseTime); c != nil {
 		named, _ := responseTimeUnit(c)
-		if l.unit = cmp.Or(l.unit, named, unitOfName(c.name)); l.unit == 0 && !cellsHaveUnit(c) {
+		l.unit = cmp.Or(l.unit, named, unitOfName(c.name))
+		if l.unit == 0 && !cellsHaveUnit(c) {
 			return l.refuse("column %s does not state its unit; %s", display(c.name), remedy(c))
 		}
 	}
@@ -378,7 +381,8 @@ func (l *layout) suits(m meaning, c *column) bool {
 
 // identifiesMessages reports whether the rows of a chat that share a value of c, and a role, nearly always share their time too.
 func (l *layout) identifiesMessages(c *column) bool {
-	timeOf, conflicts := map[[3]string]string{}, 0
+	timeOf := map[[3]string]string{}
+	conflicts := 0
 	for _, row := range l.sample {
 		id := [3]string{l.column(colChat).cell(row), l.column(colRole).cell(row), c.cell(row)}
 		at := l.column(colTime).cell(row)

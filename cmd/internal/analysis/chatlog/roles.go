@@ -118,7 +118,8 @@ func (t *roleTable) add(value string, line int) (index uint8, ok bool) {
 		if len(t.values) == maxRoleValues || len(value) > 200 {
 			return 0, false
 		}
-		index, value = uint8(len(t.values)), strings.Clone(value)
+		index = uint8(len(t.values))
+		value = strings.Clone(value)
 		t.index[value] = index
 		t.values = append(t.values, roleValue{value: value, firstLine: line})
 	}
@@ -142,7 +143,8 @@ func (t *roleTable) decide() {
 	}
 	for i := range t.values {
 		v := &t.values[i]
-		if v.role = t.given[roleKey(v.value)]; v.role == roleUnknown {
+		v.role = t.given[roleKey(v.value)]
+		if v.role == roleUnknown {
 			v.role = inferRole(t.column, v.value, seen)
 		}
 		if v.role == roleUnknown && v.value == "" {
@@ -176,13 +178,16 @@ func (t *roleTable) unknown() string {
 		if v.role != roleUnknown {
 			continue
 		}
-		if n++; n > maxShown {
+		n++
+		if n > maxShown {
 			continue
 		}
 		if v.quotable() {
-			values, flags = append(values, fmt.Sprintf("%q", v.value)), append(flags, "--role "+shellWord(v.value+"=ROLE"))
+			values = append(values, fmt.Sprintf("%q", v.value))
+			flags = append(flags, "--role "+shellWord(v.value+"=ROLE"))
 		} else {
-			values, flags = append(values, fmt.Sprintf("the value in line %d", v.firstLine)), append(flags, "--role VALUE=ROLE")
+			values = append(values, fmt.Sprintf("the value in line %d", v.firstLine))
+			flags = append(flags, "--role VALUE=ROLE")
 		}
 	}
 	if n == 0 {

@@ -143,7 +143,8 @@ func (v vocabulary) best(columns []*column, test func(*column) bool) []*column {
 		if rank < bestRank {
 			found = nil
 		}
-		found, bestRank = append(found, c), rank
+		found = append(found, c)
+		bestRank = rank
 	}
 	slices.SortStableFunc(found, func(a, b *column) int { return cmp.Compare(len(b.values), len(a.values)) })
 	return found
@@ -158,7 +159,8 @@ func first(columns []*column) *column {
 
 // equivalent reports whether two columns divide the rows into the same groups, wherever both have a value.
 func equivalent(a, b *column, sample []rows.Row) bool {
-	forward, backward := map[string]string{}, map[string]string{}
+	forward := map[string]string{}
+	backward := map[string]string{}
 	for _, row := range sample {
 		x, y := a.cell(row), b.cell(row)
 		if x == "" || y == "" {

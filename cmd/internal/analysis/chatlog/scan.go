@@ -52,8 +52,10 @@ func (s *scanner) scan(row rows.Row) error {
 	e := entry{line: int64(row.Line), input: event.InputText}
 	likelyRole := roleUnknown
 	if s.allRoles != nil {
-		value, ok := s.allRoles.cell(row), false
-		if e.roleValue, ok = s.allRoles.add(value, row.Line); !ok {
+		value := s.allRoles.cell(row)
+		ok := false
+		e.roleValue, ok = s.allRoles.add(value, row.Line)
+		if !ok {
 			return s.refuse("column %s has too many or too long values to say who wrote a message (line %d); add --column role=NAME, "+
 				"or --role '*=user' if the values are the names of users", display(s.allRoles.column.name), row.Line)
 		}
@@ -115,7 +117,8 @@ func (s *scanner) scanTimes(row rows.Row, e *entry, likelyRole role) {
 		cell = date.cell(row) + " " + cell
 	}
 	if mayBeTime(cell) {
-		if e.timeCell = cell; likelyRole != roleSkip {
+		e.timeCell = cell
+		if likelyRole != roleSkip {
 			s.times.Observe(cell)
 		}
 	}
@@ -124,7 +127,8 @@ func (s *scanner) scanTimes(row rows.Row, e *entry, likelyRole role) {
 		cell = date.cell(row) + " " + cell
 	}
 	if mayBeTime(cell) {
-		e.answerTimeCell, s.filled[colAnswerTime] = cell, true
+		e.answerTimeCell = cell
+		s.filled[colAnswerTime] = true
 		s.answerTime.Observe(cell)
 	}
 }
@@ -156,7 +160,8 @@ func (s *scanner) scanNames(row rows.Row, e *entry, likelyRole role) {
 	switch {
 	case e.chat != "":
 	case e.user != "" && s.column(colChat) == nil:
-		e.chat, e.flags = e.user, e.flags|userIsChat
+		e.chat = e.user
+		e.flags |= userIsChat
 	case e.user != "":
 		e.chat, e.flags = cleanName("user:"+e.user), e.flags|userIsChat // the prefix keeps user 7 apart from chat 7
 	case s.allRoles == nil:
@@ -191,14 +196,17 @@ func (s *scanner) scanDetails(row rows.Row, e *entry) {
 		e.set(isManual, ok && !automated)
 	}
 	if isSet(s.column(colOperator).cell(row)) {
-		e.flags, s.filled[colOperator] = e.flags|isManual, true
+		e.flags |= isManual
+		s.filled[colOperator] = true
 	}
 	if cell := s.column(colHandover).cell(row); cell != "" && s.handovers.get(cell, isHandoverValue) {
-		e.flags, s.filled[colHandover] = e.flags|isHandover, true
+		e.flags |= isHandover
+		s.filled[colHandover] = true
 	}
 	for _, c := range s.of[colIntent] {
 		if cell := c.cell(row); cell != "" && s.fallbackIntents.get(cell, isFallbackIntent) {
-			e.flags, s.filled[colIntent] = e.flags|isFallback, true
+			e.flags |= isFallback
+			s.filled[colIntent] = true
 		}
 	}
 	if cell := s.column(colResponseTime).cell(row); cell != "" {

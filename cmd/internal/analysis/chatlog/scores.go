@@ -40,7 +40,8 @@ func parseMark(cell string) mark {
 		}
 		return markMinusOne + mark(n+1)
 	}
-	isJSON, word := strings.HasPrefix(cell, "{"), fold(cell)
+	isJSON := strings.HasPrefix(cell, "{")
+	word := fold(cell)
 	switch m, known := markWords[word]; {
 	case strings.HasPrefix(cell, "👍"), isJSON && strings.Contains(cell, `"THUMBS_UP"`):
 		return markUp
@@ -82,13 +83,17 @@ type scale struct {
 
 // scale decides what the values of the column mean. If they cannot be used, it returns the reason, which is empty for an empty column.
 func (c *scoreColumn) scale(rows int) (s *scale, problem string) {
-	thumbs, numbers, highest := c.counts[markUp]+c.counts[markDown]+c.counts[markNeutral], 0, 0
+	thumbs := c.counts[markUp] + c.counts[markDown] + c.counts[markNeutral]
+	numbers := 0
+	highest := 0
 	for m := markMinusOne; m < numMarks; m++ {
-		if numbers += c.counts[m]; c.counts[m] > 0 {
+		numbers += c.counts[m]
+		if c.counts[m] > 0 {
 			highest = int(m) - int(markZero)
 		}
 	}
-	minusOne, zero := c.counts[markMinusOne] > 0, c.counts[markZero] > 0
+	minusOne := c.counts[markMinusOne] > 0
+	zero := c.counts[markZero] > 0
 	switch {
 	case c.counts[markOffScale] > 0, minusOne && highest > 1:
 		return nil, "its numbers are neither 1, 0 and -1 nor whole scores from 0 to 10"
@@ -131,7 +136,8 @@ func (c *scoreColumn) thumbScale() *scale {
 	case c.counts[markMinusOne]+c.counts[markDown] > 0 || c.zeroIsDefault():
 		s.note = "thumbs; 0 or false is no rating"
 	default:
-		s.note, s.ratings[markZero] = "thumbs; 0 or false is thumbs down", event.Negative
+		s.note = "thumbs; 0 or false is thumbs down"
+		s.ratings[markZero] = event.Negative
 	}
 	return s
 }

@@ -20,7 +20,8 @@ func (l *layout) suitsSegment(c *column) bool {
 // variesWithinChats reports whether most of the sampled chats with several values in c have different values.
 func (l *layout) variesWithinChats(c *column) bool {
 	chat := cmp.Or(l.column(colChat), l.column(colUser))
-	firstValue, varies := map[string]string{}, map[string]bool{}
+	firstValue := map[string]string{}
+	varies := map[string]bool{}
 	for _, row := range l.sample {
 		switch id, value := chat.cell(row), c.cell(row); {
 		case id == "" || value == "":
@@ -42,8 +43,10 @@ func (l *layout) variesWithinChats(c *column) bool {
 // segmentsArePersonal reports whether nearly every user in the sample has a segment of their own.
 func (l *layout) segmentsArePersonal() bool {
 	const minUsers = 20 // a few users can belong to different customers by chance
-	user, segment := cmp.Or(l.column(colUser), l.column(colChat)), l.column(colSegment)
-	users, segments := map[string]bool{}, map[string]bool{}
+	user := cmp.Or(l.column(colUser), l.column(colChat))
+	segment := l.column(colSegment)
+	users := map[string]bool{}
+	segments := map[string]bool{}
 	for _, row := range l.sample {
 		if l.roles != nil && l.roles.roleIn(row) != roleUser {
 			continue // the user column may have the ID of the bot or of a human agent

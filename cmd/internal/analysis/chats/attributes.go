@@ -111,7 +111,8 @@ func (r *Reader) Intern(v DimensionValue) uint32 {
 	id, known := r.ids[v]
 	if !known {
 		id = uint32(len(r.Values))
-		v.Name, v.Error = strings.Clone(v.Name), strings.Clone(v.Error)
+		v.Name = strings.Clone(v.Name)
+		v.Error = strings.Clone(v.Error)
 		r.Values = append(r.Values, v)
 		r.ids[v] = id
 	}

@@ -50,7 +50,8 @@ func (cs *counters) Counter(t *collectors.Tally, item string) Counter {
 	id, known := cs.byKey[counterKey{t, item}]
 	if !known {
 		if cs.byKey == nil {
-			cs.byKey, cs.items = map[counterKey]CounterID{}, map[*collectors.Tally][]string{}
+			cs.byKey = map[counterKey]CounterID{}
+			cs.items = map[*collectors.Tally][]string{}
 		}
 		key := counterKey{t, strings.Clone(item)}
 		id = CounterID(len(cs.keys))

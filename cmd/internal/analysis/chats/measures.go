@@ -39,7 +39,9 @@ type Measure struct {
 
 // For returns the measure for one item, such as a currency.
 func (m Measure) For(item string) Measure {
-	m.Name, m.FormerName, m.Item = m.prefix+item+m.suffix, "", item
+	m.Name = m.prefix + item + m.suffix
+	m.FormerName = ""
+	m.Item = item
 	return m
 }
 
@@ -102,17 +104,20 @@ func share(name string, part, whole *collectors.Tally) Measure {
 // chatsWith returns the share of the chats that have an event of the tally. A fall is bad.
 func chatsWith(name string, events *collectors.Tally) Measure {
 	m := share(name, events, allChats)
-	m.Once, m.LowIsBad = true, true
+	m.Once = true
+	m.LowIsBad = true
 	return m
 }
 
 func (m Measure) itemized(prefix, suffix string) Measure {
-	m.prefix, m.suffix = prefix, suffix
+	m.prefix = prefix
+	m.suffix = suffix
 	return m
 }
 
 func (m Measure) withoutDirection() Measure {
-	m.NoDirection, m.LowIsBad = true, false
+	m.NoDirection = true
+	m.LowIsBad = false
 	return m
 }
 

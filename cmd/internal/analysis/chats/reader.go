@@ -120,7 +120,9 @@ func (r *Reader) endChats(f *session.Fact, explicit bool) {
 			continue
 		}
 		delete(r.open, end.Session)
-		c.End, c.Ended, c.endedAt = *end, true, f.Clock
+		c.End = *end
+		c.Ended = true
+		c.endedAt = f.Clock
 		c.copyTotals() // frees their spare capacity
 		r.enqueue(c, f.Clock)
 	}
@@ -164,14 +166,16 @@ func (r *Reader) addActivity(c *Record, f *session.Fact) {
 		r.open[f.Session] = c
 		c.End.Session, c.Start, c.Source = f.Session, f.At, r.Name(f.Source)
 	}
-	c.Start, c.Last = min(c.Start, f.At), f.Clock
+	c.Start = min(c.Start, f.At)
+	c.Last = f.Clock
 	if end, ok := r.set.Provisional(f); ok {
 		c.End = end
 	}
 	c.Initiator = max(c.Initiator, f.Initiator)
 	c.Answered = c.Answered || f.IsFirstAnswer
 	if f.FirstRequest {
-		c.Cause, c.Via = f.Cause, f.Via
+		c.Cause = f.Cause
+		c.Via = f.Via
 	}
 	if f.Accepted {
 		r.addWait(f.At, f.Wait)

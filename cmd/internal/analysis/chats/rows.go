@@ -90,7 +90,8 @@ func (r *Rows) cells(c *Record, numeric []numericColumn, zone *time.Location) []
 	var end session.Chat // the outcome columns stay empty unless a user started the chat, as in the KPIs
 	if c.Ended && c.End.Started {
 		end = c.End
-		length, unanswered = decimal(time.Duration(end.Duration).Seconds()), end.Unanswered
+		length = decimal(time.Duration(end.Duration).Seconds())
+		unanswered = end.Unanswered
 	}
 	if c.Cause != 0 {
 		via = c.Via

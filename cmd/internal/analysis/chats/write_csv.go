@@ -48,9 +48,11 @@ func (r *Rows) eachInSpan(table Table, write func(cells []any) error) (written W
 
 // Write writes a header and one row per chat.
 func (r *Rows) Write(w io.Writer, table Table) (written Written, err error) {
-	out, format := csv.NewWriter(w), formatCSV
+	out := csv.NewWriter(w)
+	format := formatCSV
 	if table.Excel {
-		out, format = csv.NewWriter(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Writer(w)), formatExcel
+		out = csv.NewWriter(unicode.UTF16(unicode.LittleEndian, unicode.UseBOM).NewEncoder().Writer(w))
+		format = formatExcel
 		out.Comma = '\t'
 	}
 	out.UseCRLF = true

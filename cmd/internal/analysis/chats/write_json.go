@@ -13,7 +13,8 @@ import (
 // WriteJSON writes an array with one object per chat, each on its own line. The keys are the column names of the CSV format, and a
 // value that is not known is null.
 func (r *Rows) WriteJSON(w io.Writer, table Table) (Written, error) {
-	out, names := bufio.NewWriter(w), header(r.numericColumns())
+	out := bufio.NewWriter(w)
+	names := header(r.numericColumns())
 	for i, name := range names {
 		names[i] = string(appendJSON(nil, name)) + ":"
 	}

@@ -78,7 +78,8 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 	if err != nil {
 		return result, fmt.Errorf("read events: %w", err)
 	}
-	if result.Warnings = clock.MissingTimeWarnings(); order == FileOrder {
+	result.Warnings = clock.MissingTimeWarnings()
+	if order == FileOrder {
 		result.Warnings = clock.Warnings()
 	}
 	result.Warnings = append(result.Warnings, applied.warnings()...)
@@ -88,10 +89,12 @@ func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, ord
 // applySorted implements TimeOrder, and returns the order that it has used.
 func applySorted(ctx context.Context, s *eventSorter, in io.Reader, clock *eventfile.Clock, apply applyFunc) (order Order, err error) {
 	defer cli.JoinError(&err, s.sorter.Close)
-	order, seenValid := TimeOrder, false
+	order = TimeOrder
+	seenValid := false
 	err = eventfile.Decode(in, event.NewDecoder(s.cfg), clock, func(m *eventfile.Decoded) error {
 		if !seenValid && m.Reject == nil {
-			if seenValid = true; m.HasStoredTime {
+			seenValid = true
+			if m.HasStoredTime {
 				order = FileOrder
 				if err := s.each(ctx, apply); err != nil { // the rejected messages at the start of the file
 					return err

@@ -110,9 +110,13 @@ type streamReader struct {
 // begin records the state of the stream when it is first opened.
 func (s *streamReader) begin(now time.Time, info stream.Info) {
 	s.result = StreamResult{Opened: now, Expired: info.First > 1}
-	s.position.Stream, s.position.Created, s.position.Subjects = info.Name, info.Created, info.Filter
+	s.position.Stream = info.Name
+	s.position.Created = info.Created
+	s.position.Subjects = info.Filter
 	s.position.Seq = info.First - min(1, info.First) // messages that expired before the read do not count as lost
-	s.last, s.skipped, s.total = info.Last, s.position.Seq, info.Last-s.position.Seq
+	s.last = info.Last
+	s.skipped = s.position.Seq
+	s.total = info.Last - s.position.Seq
 }
 
 // readToEnd opens the stream at the current position and applies its messages up to s.last.

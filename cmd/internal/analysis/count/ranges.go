@@ -30,7 +30,8 @@ func (s *streamReader) readRanges(ctx context.Context) error {
 			s.position.Applied = stream.Applied{Seq: part.after, Count: s.position.Count}
 			s.advanceClock(part.From)
 		}
-		if s.last = part.last; s.position.Seq < s.last {
+		s.last = part.last
+		if s.position.Seq < s.last {
 			if err := s.readSegment(ctx); err != nil {
 				return err
 			}
@@ -57,7 +58,8 @@ func (s *streamReader) locateRanges(ctx context.Context) error {
 	var total uint64
 	for _, r := range s.Ranges {
 		part := segment{TimeRange: r, last: info.Last}
-		if part.after, err = seeker.SeqBefore(ctx, r.From); err == nil && !r.To.IsZero() {
+		part.after, err = seeker.SeqBefore(ctx, r.From)
+		if err == nil && !r.To.IsZero() {
 			part.last, err = seeker.SeqBefore(ctx, r.To)
 		}
 		if err != nil {
@@ -65,10 +67,13 @@ func (s *streamReader) locateRanges(ctx context.Context) error {
 		}
 		part.last = min(part.last, info.Last)
 		part.after = min(part.after, part.last)
-		segments, total = append(segments, part), total+part.last-part.after
+		segments = append(segments, part)
+		total = total + part.last - part.after
 	}
 	s.begin(now, info)
-	s.segments, s.total, s.streamLast = segments, total, info.Last
+	s.segments = segments
+	s.total = total
+	s.streamLast = info.Last
 	return nil
 }
 

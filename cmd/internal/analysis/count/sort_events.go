@@ -95,7 +95,8 @@ func (s *sequence) observe(at int64, e *event.Event) {
 		s.backward++
 	}
 	if at != s.time {
-		s.time, s.chat = at, s.chat[:0]
+		s.time = at
+		s.chat = s.chat[:0]
 	}
 	sender := e.Kind.Sender()
 	if sender == event.SenderUser {
@@ -104,11 +105,14 @@ func (s *sequence) observe(at int64, e *event.Event) {
 	switch {
 	case sender != event.SenderUser && sender != event.SenderBot || e.Proactive:
 	case string(s.chat) != e.Chat:
-		s.chat, s.sender = append(s.chat[:0], e.Chat...), sender
+		s.chat = append(s.chat[:0], e.Chat...)
+		s.sender = sender
 	case s.sender == event.SenderUser && sender == event.SenderBot:
-		s.questionFirst, s.sender = s.questionFirst+1, 0
+		s.questionFirst++
+		s.sender = 0
 	case s.sender == event.SenderBot && sender == event.SenderUser:
-		s.answerFirst, s.sender = s.answerFirst+1, 0
+		s.answerFirst++
+		s.sender = 0
 	}
 }
 

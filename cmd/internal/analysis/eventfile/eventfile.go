@@ -66,14 +66,18 @@ func Decode(in io.Reader, d *event.Decoder, clock *Clock, f func(*Decoded) error
 		if stop.Load() {
 			return io.EOF
 		}
-		c.text, c.len = c.text[:0], 0
+		c.text = c.text[:0]
+		c.len = 0
 		s.decodeLine = func(text []byte) (m Message, ok bool) {
-			text, e := c.copyText(text), c.nextEvent()
+			text = c.copyText(text)
+			e := c.nextEvent()
 			m.Payload = text
-			if m.Stored, ok = storedTime(text); !ok || d.Decode(nil, text, e) != nil || e.IsTick() {
+			m.Stored, ok = storedTime(text)
+			if !ok || d.Decode(nil, text, e) != nil || e.IsTick() {
 				return m, false
 			}
-			if m.HasStoredTime = m.Stored != 0; !m.HasStoredTime && e.HasTime {
+			m.HasStoredTime = m.Stored != 0
+			if !m.HasStoredTime && e.HasTime {
 				m.Stored = e.Time
 			}
 			m.decoded = true
@@ -81,7 +85,8 @@ func Decode(in io.Reader, d *event.Decoder, clock *Clock, f func(*Decoded) error
 		}
 		for end == nil && c.len < chunkMessages && len(c.text) < chunkBytes {
 			var m Message
-			if m, end = s.next(); len(m.Payload) == 0 {
+			m, end = s.next()
+			if len(m.Payload) == 0 {
 				continue
 			}
 			e := c.nextEvent()
@@ -90,7 +95,9 @@ func Decode(in io.Reader, d *event.Decoder, clock *Clock, f func(*Decoded) error
 				errors.As(d.Decode(m.Header, c.copyText(m.Payload), e), &reject)
 			}
 			next := &c.messages[c.len]
-			next.Stored, next.HasStoredTime, next.Reject = clock.Stored(m, e, reject), m.HasStoredTime, reject
+			next.Stored = clock.Stored(m, e, reject)
+			next.HasStoredTime = m.HasStoredTime
+			next.Reject = reject
 			c.len++
 		}
 		if c.len == 0 {
@@ -252,7 +259,9 @@ func (s *scanner) value(first byte) ([]byte, error) {
 		s.line++
 		return bytes.TrimRight(append(text, rest...), separators), err
 	}
-	depth, inString, escaped := 1, false, false
+	depth := 1
+	inString := false
+	escaped := false
 	for depth > 0 {
 		if _, err := s.in.Peek(1); err != nil {
 			return bytes.TrimSpace(text), err
@@ -264,7 +273,8 @@ func (s *scanner) value(first byte) ([]byte, error) {
 			case escaped:
 				escaped = false
 			case inString:
-				inString, escaped = c != '"', c == '\\'
+				inString = c != '"'
+				escaped = c == '\\'
 			case c == '"':
 				inString = true
 			case c == '{' || c == '[':

@@ -106,7 +106,8 @@ func (m *Message) unwrap(text []byte, inMessage bool) {
 //
 //	$JS.ACK.[<domain>.<account>.]<stream>.<consumer>.<delivered>.<stream seq>.<consumer seq>.<time>.<pending>
 func timeFromReply(reply string) int64 {
-	parts, at := strings.Split(reply, "."), 7
+	parts := strings.Split(reply, ".")
+	at := 7
 	if len(parts) > 9 {
 		at = 9
 	}

@@ -89,7 +89,8 @@ func (c *Clock) Stored(m Message, e *event.Event, reject *event.Reject) int64 {
 	if c.last < c.latest-maxDisorder {
 		c.veryLate++
 	}
-	c.first, c.latest = min(c.first, c.last), max(c.latest, c.last)
+	c.first = min(c.first, c.last)
+	c.latest = max(c.latest, c.last)
 	c.totalLag += float64(c.latest - c.last)
 	return c.last
 }

@@ -194,7 +194,8 @@ func (t *Explainer) describeSession(f *session.Fact, parts *phrases) {
 		parts.add("user replied to the proactive message")
 	}
 	if sender := f.Kind.Sender(); sender != 0 {
-		if c.stats.messages++; f.IsContinuation && c.lastSender != sender {
+		c.stats.messages++
+		if f.IsContinuation && c.lastSender != sender {
 			c.stats.reusedIDs++
 		}
 		c.lastSender = sender

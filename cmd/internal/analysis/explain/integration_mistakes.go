@@ -108,7 +108,8 @@ func (p *channelStats) addEvent(f *session.Fact) {
 		p.accepted++
 	case event.CSATSubmitted:
 		if f.Scale == event.DefaultScale {
-			p.csatRatings, p.maxScore = p.csatRatings+1, max(p.maxScore, f.Score)
+			p.csatRatings++
+			p.maxScore = max(p.maxScore, f.Score)
 		}
 	}
 	if f.IsFirstAnswer {
@@ -128,7 +129,8 @@ func (p *channelStats) addEvent(f *session.Fact) {
 	case p.timed == p.clamped || delay < p.minDelay:
 		p.minDelay = delay
 	}
-	if p.timed++; f.At > f.Stored+int64(time.Second) {
+	p.timed++
+	if f.At > f.Stored+int64(time.Second) {
 		p.future++
 	}
 }

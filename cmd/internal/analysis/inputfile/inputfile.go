@@ -82,7 +82,8 @@ func ChatLogOptions(flags *cli.AnalysisFlags, file string, zone *time.Location) 
 // "exports/shop.csv.gz".
 func botName(file string) string {
 	name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(file), ".gz"), ".zst")
-	if name = strings.TrimSuffix(name, filepath.Ext(name)); name == "" || name == "-" || strings.HasPrefix(file, "/dev/") {
+	name = strings.TrimSuffix(name, filepath.Ext(name))
+	if name == "" || name == "-" || strings.HasPrefix(file, "/dev/") {
 		return "bot"
 	}
 	return name
@@ -165,7 +166,9 @@ func (r countingReader) Read(p []byte) (int, error) {
 // ShowProgress reports how much of the file has been processed, until stop is called.
 func (f *File) ShowProgress(task string) (stop func()) {
 	return cli.ShowProgress(f.std.Err, f.logger, task, func() (done, total uint64) {
-		if done, total = f.done.Load(), f.total.Load(); done >= total {
+		done = f.done.Load()
+		total = f.total.Load()
+		if done >= total {
 			return 0, 0 // the file has been read, and the time that sorting takes is unknown
 		}
 		return done, total
@@ -220,7 +223,8 @@ func (f *File) applyLog(ctx context.Context, set count.Applier) (result count.Re
 	f.total.Store(uint64(f.Log.Len()))
 	err = f.Log.Each(func(_ int, e *event.Event) error {
 		set.Apply(e.Time, e, nil)
-		if result.Messages++; result.Messages%4096 != 0 {
+		result.Messages++
+		if result.Messages%4096 != 0 {
 			return nil
 		}
 		f.done.Store(result.Messages)

@@ -61,7 +61,8 @@ func Pad(ranges []timetext.TimeRange, leadIn, tail time.Duration, end time.Time)
 	for _, r := range ranges {
 		padded = append(padded, timetext.TimeRange{From: earlier(r.From, end).Add(-leadIn), To: earlier(r.To, end).Add(tail)})
 	}
-	if padded = Merge(padded); len(padded) > 0 && !padded[len(padded)-1].To.Before(end) {
+	padded = Merge(padded)
+	if len(padded) > 0 && !padded[len(padded)-1].To.Before(end) {
 		padded[len(padded)-1].To = time.Time{}
 	}
 	return padded
@@ -76,7 +77,8 @@ func Search(ctx context.Context, within timetext.TimeRange, quiet time.Duration,
 	for to, step := within.To, time.Hour; to.After(within.From); step *= 2 {
 		from := to.Add(-step)
 		if !found.IsZero() {
-			if from = found.Add(-quiet); !from.Before(to) {
+			from = found.Add(-quiet)
+			if !from.Before(to) {
 				break
 			}
 			from = earlier(from, to.Add(-time.Hour))

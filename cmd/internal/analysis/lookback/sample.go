@@ -58,7 +58,8 @@ func Choose(ctx context.Context, index Index, extent stream.Extent, r Request) (
 	if c.To.IsZero() || c.To.After(extent.To) {
 		c.To = extent.To
 	}
-	c.From, c.To = earlier(c.From, c.To).In(r.Zone), c.To.In(r.Zone)
+	c.From = earlier(c.From, c.To).In(r.Zone)
+	c.To = c.To.In(r.Zone)
 	all, err := c.sampleOf(ctx, timetext.TimeRange{From: extent.From, To: c.To})
 	if err != nil || all.Messages <= r.Budget {
 		return all, err
@@ -83,7 +84,8 @@ type chooser struct {
 
 // widest searches for the longest periods that fit the budget, starting from an estimate of their length.
 func (c *chooser) widest(ctx context.Context, width time.Duration) (best Sample, err error) {
-	fits, tooWide := time.Duration(0), c.To.Sub(c.extent.From)
+	fits := time.Duration(0)
+	tooWide := c.To.Sub(c.extent.From)
 	for range maxTrials {
 		width = max(width.Truncate(time.Minute), minWidth)
 		s, err := c.sampleOf(ctx, c.periods(width)...)
@@ -97,10 +99,12 @@ func (c *chooser) widest(ctx context.Context, width time.Duration) (best Sample,
 		case used > 1:
 			tooWide = width
 		default:
-			fits, best = width, s
+			fits = width
+			best = s
 		}
 		// Assume even traffic, but bisect if an earlier trial contradicts that.
-		if width = time.Duration(float64(width) * min(8, 0.93/used)); width <= fits || width >= tooWide {
+		width = time.Duration(float64(width) * min(8, 0.93/used))
+		if width <= fits || width >= tooWide {
 			width = (fits + tooWide) / 2
 		}
 	}
@@ -118,7 +122,8 @@ func (c *chooser) periods(width time.Duration) []timetext.TimeRange {
 	}
 	onset := timetext.TimeRange{From: c.From, To: earlier(c.From.Add(width), c.To)}
 	periods := append(c.withEarlierDays(onset, 0), timetext.TimeRange{From: c.From.Add(-width), To: c.From})
-	if latest.From = later(latest.From, c.From); latest.From.After(onset.From) {
+	latest.From = later(latest.From, c.From)
+	if latest.From.After(onset.From) {
 		periods = append(periods, c.withEarlierDays(latest, int(c.To.Sub(c.From)/day))...)
 	}
 	if c.whole {
@@ -145,7 +150,8 @@ func (c *chooser) sampleOf(ctx context.Context, periods ...timetext.TimeRange) (
 	for i := range periods {
 		periods[i].From = later(periods[i].From, c.extent.From)
 	}
-	if periods = Merge(periods); len(periods) == 0 { // The request is outside the stream, or has no length.
+	periods = Merge(periods)
+	if len(periods) == 0 { // The request is outside the stream, or has no length.
 		periods = []timetext.TimeRange{{From: c.To, To: c.To}}
 	}
 	s := Sample{Periods: periods}

@@ -121,7 +121,8 @@ func (s *Sorter) spill() error {
 		}
 		return nil
 	})
-	s.entries, s.memory = s.entries[:0], s.memory[:0]
+	s.entries = s.entries[:0]
+	s.memory = s.memory[:0]
 	return err
 }
 
@@ -176,7 +177,9 @@ func (s *Sorter) merge(f func(Key, []byte) error) error {
 
 // Close releases the memory and the temporary file.
 func (s *Sorter) Close() error {
-	s.entries, s.scratch, s.memory = nil, nil, nil
+	s.entries = nil
+	s.scratch = nil
+	s.memory = nil
 	s.len = 0
 	return s.file.close()
 }

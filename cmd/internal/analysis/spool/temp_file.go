@@ -61,7 +61,8 @@ func (t *tempFile) writeRun(write func(io.Writer) error) error {
 	}
 	end, err := t.file.Seek(0, io.SeekCurrent)
 	if err == nil {
-		t.runs, t.size = append(t.runs, io.NewSectionReader(t.file, t.size, end-t.size)), end
+		t.runs = append(t.runs, io.NewSectionReader(t.file, t.size, end-t.size))
+		t.size = end
 	}
 	return err
 }
@@ -77,7 +78,8 @@ func (t *tempFile) openRun(i int) io.Reader {
 
 func (t *tempFile) close() error {
 	file := t.file
-	if *t = (tempFile{}); file == nil {
+	*t = (tempFile{})
+	if file == nil {
 		return nil
 	}
 	return file.Close()

@@ -31,7 +31,8 @@ func (k *kpi) plainValue(list ...*period) float64 {
 // explainAdjustments adds a note if the compared values differ noticeably from the plain values. It raises a doubt if the low weight
 // of one user ID hides harm, unless that ID looks like a passing automated client.
 func (c *comparer) explainAdjustments(k *kpi, t *test) {
-	old, now := k.plainValue(c.baseline...), k.plainValue(c.new)
+	old := k.plainValue(c.baseline...)
+	now := k.plainValue(c.new)
 	limit := noticeable * k.scale.severe(t.Old)
 	weighted := math.Abs(now-t.New) > limit
 	if limit == 0 || !weighted && math.Abs(old-t.Old) <= limit {

@@ -77,7 +77,8 @@ func (b baseline) typical(now *period, previousRelease time.Time) baseline {
 	if len(b.days) < 3 {
 		return b
 	}
-	center, spread := b.center(b.days), b.spread(b.days)
+	center := b.center(b.days)
+	spread := b.spread(b.days)
 	// harm returns 1 for a day that is unusually bad, -1 for a day that is unusually good, and otherwise 0.
 	harm := func(m *measurement) float64 {
 		deviation := b.z(m) - center
@@ -86,7 +87,8 @@ func (b baseline) typical(now *period, previousRelease time.Time) baseline {
 		}
 		return math.Copysign(1, deviation) * b.k.badDirection()
 	}
-	latest, run := harm(&b.days[0]), 1
+	latest := harm(&b.days[0])
+	run := 1
 	for run < len(b.days) && harm(&b.days[run]) == latest {
 		run++
 	}
@@ -128,10 +130,14 @@ func (b baseline) level(dailyVariance float64) (l level) {
 	for i := range b.days {
 		m := &b.days[i]
 		w := 1 / (b.k.scale.variance(m.n) + dailyVariance)
-		weights, n, l.value, l.users = weights+w, n+m.n, l.value+w*m.value, l.users+m.users
+		weights += w
+		n += m.n
+		l.value += w * m.value
+		l.users += m.users
 	}
 	l.value /= weights
-	l.z, l.variance = b.k.scale.to(l.value, n), 1/weights
+	l.z = b.k.scale.to(l.value, n)
+	l.variance = 1 / weights
 	return l
 }
 

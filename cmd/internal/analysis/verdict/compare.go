@@ -84,11 +84,13 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	}
 	switch {
 	case isWorse:
-		c.Verdict, c.ChatsNeeded = Worse, 0
+		c.Verdict = Worse
+		c.ChatsNeeded = 0
 	case c.ChatsNeeded > 0:
 		c.Verdict = TooFewChats
 	case len(c.Doubts) > 0:
-		c.Verdict, c.ChatsNeeded = TooFewChats, c.Comparison.New
+		c.Verdict = TooFewChats
+		c.ChatsNeeded = c.Comparison.New
 	default:
 		c.Verdict = MayStay
 	}
@@ -187,7 +189,8 @@ func (c *Comparison) doubt(question, format string, args ...any) {
 // adjusted to the mix of chats in the new period.
 func (c *comparer) testKPI(k *kpi, predictions []float64, inflation, alpha float64) (test, bool) {
 	now := k.measure(c.new, predictions)
-	b, reported := baseline{k: k}, !k.optional || now.value > 0
+	b := baseline{k: k}
+	reported := !k.optional || now.value > 0
 	for _, p := range c.baseline {
 		if m := k.measure(p, predictions); m.total > 0 {
 			reported = reported || m.value > 0
@@ -204,9 +207,12 @@ func (c *comparer) testKPI(k *kpi, predictions []float64, inflation, alpha float
 // test compares a measurement with its baseline.
 func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) test {
 	k := b.k
-	quantile, daily, defaultDaily := normalQuantile(alpha), 0.0, 0.0
+	quantile := normalQuantile(alpha)
+	daily := 0.0
+	defaultDaily := 0.0
 	if !c.canary {
-		daily, defaultDaily = b.dailyVariance(), b.middle().dailyVariance()
+		daily = b.dailyVariance()
+		defaultDaily = b.middle().dailyVariance()
 		if len(b.days) > 1 {
 			quantile = tQuantile(alpha, float64(len(b.days)+priorFreedom))
 		}
@@ -216,7 +222,8 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 	margin := func(l level, direction, quantile, daily float64) float64 {
 		return math.Abs(k.scale.from(l.z+direction*quantile*math.Sqrt(l.variance+daily+sampling), now.n) - l.value)
 	}
-	old, bad := b.level(daily), k.badDirection()
+	old := b.level(daily)
+	bad := k.badDirection()
 	t := test{users: min(old.users, now.users), samplingMargin: margin(b.level(0), bad, sufficientZ, 0), Change: Change{
 		KPI: k.KPI, JSONKey: k.Key(), Old: old.value, New: now.value, Difference: now.value - old.value,
 		Margin: margin(old, bad, quantile, daily), Tolerance: k.tolerance(old.value), Assessment: NotSignificant,

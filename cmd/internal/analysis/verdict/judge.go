@@ -43,11 +43,13 @@ func (c *Collector) Judge(since, end time.Time, t Tolerances) (*Result, error) {
 	r.Doubts = append(r.Doubts, doubts...)
 	switch {
 	case r.Verdict == Worse || len(r.Rejections) > 0:
-		r.Verdict, r.ChatsNeeded = Worse, 0
+		r.Verdict = Worse
+		r.ChatsNeeded = 0
 	case r.ChatsNeeded > 0:
 		r.Verdict = TooFewChats
 	case len(r.Doubts) > 0:
-		r.Verdict, r.ChatsNeeded = TooFewChats, r.New
+		r.Verdict = TooFewChats
+		r.ChatsNeeded = r.New
 	}
 	return r, nil
 }

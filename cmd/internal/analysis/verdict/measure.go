@@ -53,7 +53,8 @@ func (k *kpi) measure(p *period, predictions []float64) measurement {
 	var all sums
 	for i, t := range p.termsOf(k) {
 		s := &p.samples[i]
-		x, y := t.numerator*s.weight, t.denominator*s.weight
+		x := t.numerator * s.weight
+		y := t.denominator * s.weight
 		predicted := 0.0
 		if predictions != nil {
 			predicted = y * predictions[s.stratum]
@@ -66,7 +67,8 @@ func (k *kpi) measure(p *period, predictions []float64) measurement {
 	if m.total == 0 {
 		return m
 	}
-	m.value, m.expected = k.scale.clamp(all.numerator/m.total), all.predicted/m.total
+	m.value = k.scale.clamp(all.numerator / m.total)
+	m.expected = all.predicted / m.total
 	var squares float64
 	for _, u := range users {
 		residual := (u.numerator - u.predicted - u.denominator*(m.value-m.expected)) / m.total
@@ -115,7 +117,8 @@ func stratify(p *periods, containment kpi, adjust bool) strata {
 		}
 	}
 	var result strata
-	bots, groups := map[string]int{}, map[stratumKey]int{}
+	bots := map[string]int{}
+	groups := map[stratumKey]int{}
 	for _, period := range p.all() {
 		for i := range period.samples {
 			s := &period.samples[i]
@@ -127,7 +130,8 @@ func stratify(p *periods, containment kpi, adjust bool) strata {
 			p.eachStratumKey(s, func(key stratumKey) {
 				if t := tallies[key]; t.engaged >= minStratumChats && t.contained >= minStratumContainment*t.engaged {
 					if _, ok := groups[key]; !ok {
-						groups[key], result.parent = len(result.parent), append(result.parent, s.stratum)
+						groups[key] = len(result.parent)
+						result.parent = append(result.parent, s.stratum)
 					}
 					s.stratum = groups[key]
 				}
@@ -147,7 +151,8 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 	for _, period := range p.all() {
 		for i, t := range period.termsOf(k) {
 			s := &period.samples[i]
-			x, y := t.numerator*s.weight, t.denominator*s.weight
+			x := t.numerator * s.weight
+			y := t.denominator * s.weight
 			if period == p.new {
 				now[s.stratum] += y
 				totalNow += y

@@ -150,7 +150,8 @@ func (c *Collector) period(side chats.Side, span timetext.TimeRange, days int) *
 	shared := map[attributes]*attributes{}
 	now := p.To.UnixNano() + max(c.Clock()-span.To.UnixNano(), int64(QuietTime))
 	for _, record := range c.startedBetween(p.From, p.To) {
-		if record = c.AsOf(record, p.To.UnixNano(), now); record == nil {
+		record = c.AsOf(record, p.To.UnixNano(), now)
+		if record == nil {
 			continue
 		}
 		a := c.attributesOf(record)
@@ -184,7 +185,8 @@ func (c *Collector) shareOf(record *chats.Record, i int) float64 {
 	case len(record.Parts) == 1:
 		return 1
 	}
-	ofBot, ofUser := c.Counter(chats.BotMessagesPerChat.PerChat.Numerator, ""), c.Counter(chats.RepeatedRate.PerChat.Denominator, "")
+	ofBot := c.Counter(chats.BotMessagesPerChat.PerChat.Numerator, "")
+	ofUser := c.Counter(chats.RepeatedRate.PerChat.Denominator, "")
 	turns := func(i int) float64 { return max(ofBot.InPart(&record.Parts[i]), ofUser.InPart(&record.Parts[i]), 1) }
 	return turns(i) / (turns(0) + turns(1))
 }
@@ -209,7 +211,8 @@ func (p *period) groupByUser() {
 		s := &p.samples[i]
 		n, known := index[s.User]
 		if !known || s.User == 0 {
-			n, sizes = len(sizes), append(sizes, 0)
+			n = len(sizes)
+			sizes = append(sizes, 0)
 			index[s.User] = n
 		}
 		s.cluster = n
@@ -257,7 +260,8 @@ func (p *periods) only(wanted func(*sample) bool) *periods {
 
 // split divides the chats into groups with the given keys.
 func (p *periods) split(key func(*sample) string) map[string]*periods {
-	groups, members := map[string]*periods{}, map[string][]*period{}
+	groups := map[string]*periods{}
+	members := map[string][]*period{}
 	all := p.all()
 	for i, whole := range all {
 		for j := range whole.samples {

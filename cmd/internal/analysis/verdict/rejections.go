@@ -32,7 +32,8 @@ func (c *Collector) onReject(stored int64, e *event.Event, r *event.Reject) {
 		if c.Bot != "" && e.Bot != "" && e.Bot != c.Bot || c.Segment != "" && e.Segment != "" && metric.Truncate(e.Segment) != c.Segment {
 			return
 		}
-		if key.side = c.SideOf(e.Version, e.Source); len(c.rejected) < maxRejectKeys {
+		key.side = c.SideOf(e.Version, e.Source)
+		if len(c.rejected) < maxRejectKeys {
 			key.source = c.Name(e.Source)
 		}
 	}
@@ -52,7 +53,8 @@ func (c *Collector) noteSource(f *session.Fact) {
 
 func (c *Collector) countRejections(from, to time.Time, traffic int, match func(rejectKey) bool) rejections.Counts {
 	counts := rejections.Counts{ByClass: map[rejections.Class]float64{}, Traffic: float64(traffic)}
-	first, last := from.UnixNano()/looseInterval, to.UnixNano()/looseInterval
+	first := from.UnixNano() / looseInterval
+	last := to.UnixNano() / looseInterval
 	for key, n := range c.rejected {
 		if key.interval >= first && key.interval <= last && match(key) {
 			counts.ByClass[key.Class] += n // whole numbers, so the order does not matter
@@ -84,7 +86,8 @@ func (c *Collector) compareRejections(p *periods) (risen []rejections.Rise, doub
 		RisenSince(count(p.baseline[0], func(k rejectKey) bool { return k.side == chats.OldSide }))
 
 	unattributed := func(k rejectKey) bool { return k.side == chats.NoSide && (k.source == "" || c.sources[k.source]) }
-	since, dayBefore := p.new.From, p.new.From.AddDate(0, 0, -1)
+	since := p.new.From
+	dayBefore := p.new.From.AddDate(0, 0, -1)
 	now := c.countRejections(since, p.new.To, c.chatsBetween(since, p.new.To), unattributed)
 	if traffic := c.chatsBetween(dayBefore, since); traffic >= minUsers {
 		before := c.countRejections(dayBefore, since.Add(-time.Duration(looseInterval)), traffic, unattributed)

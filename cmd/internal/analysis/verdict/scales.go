@@ -46,7 +46,8 @@ func (s proportion) from(z, n float64) float64 {
 // size trusts the measured variance only if both outcomes are frequent. Otherwise it assumes that
 // each user contributes a single observation.
 func (s proportion) size(m *measurement) float64 {
-	p, width := s.share(m.value), s.high-s.low
+	p := s.share(m.value)
+	width := s.high - s.low
 	if min(p, 1-p)*m.users < 5 {
 		return m.users
 	}

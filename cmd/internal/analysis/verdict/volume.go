@@ -41,7 +41,9 @@ func (c *comparer) compareVolume(alpha float64) {
 			lastChat = time.Unix(0, s.Start).In(c.location)
 		}
 	}
-	all, active, silence := baseline{k: k}, baseline{k: k}, baseline{k: k}
+	all := baseline{k: k}
+	active := baseline{k: k}
+	silence := baseline{k: k}
 	for _, p := range c.baseline {
 		all.days, silence.days = append(all.days, count(p, start)), append(silence.days, count(p, lastChat))
 		if !p.blank {

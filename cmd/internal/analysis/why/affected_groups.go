@@ -72,9 +72,11 @@ func (s *sample) rest(causes []candidate, from int) *Group {
 	var g Group
 	var rest, matching [2]tally // before and since the onset
 	for i := range s.cases {
-		period, shown := 0, &g.Before
+		period := 0
+		shown := &g.Before
 		if i >= from {
-			period, shown = 1, &g.Now
+			period = 1
+			shown = &g.Now
 		}
 		if matchesAny(causes, &s.cases[i]) {
 			matching[period] = matching[period].plus(s.tallyOf(i))
@@ -114,7 +116,8 @@ func (s *sample) breakdowns(from int) (list []Breakdown) {
 		for n, value := range s.values {
 			if g := groups[n]; value.Dimension == dimension && value.Error == "" && g.Now.All > 0 {
 				g.Name = value.Name
-				if g.Status, _ = classify(now[n], before[n], allNow, allBefore); g.Status == Unaffected {
+				g.Status, _ = classify(now[n], before[n], allNow, allBefore)
+				if g.Status == Unaffected {
 					unaffected = append(unaffected, candidate{factors: []uint32{uint32(n)}})
 				}
 				b.Groups = append(b.Groups, g)
@@ -126,7 +129,8 @@ func (s *sample) breakdowns(from int) (list []Breakdown) {
 		slices.SortStableFunc(b.Groups, func(a, b Group) int {
 			return cmp.Or(slices.Index(order, a.Status)-slices.Index(order, b.Status), b.Now.All-a.Now.All)
 		})
-		list, listed = append(list, b), append(listed, unaffected...)
+		list = append(list, b)
+		listed = append(listed, unaffected...)
 	}
 	return list
 }

@@ -115,7 +115,8 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 }
 
 func (s *sample) compare(from, until time.Time) Answer {
-	f, at := s.search(from), len(s.cases)
+	f := s.search(from)
+	at := len(s.cases)
 	if !from.IsZero() {
 		at = s.index(from.UnixNano())
 	} else if f.onset != 0 {
@@ -138,7 +139,8 @@ func (s *sample) compare(from, until time.Time) Answer {
 		}
 		a.Causes = append(a.Causes, cause)
 	}
-	if a.Rest = s.rest(f.causes, at); f.causes[0].factors == nil || a.Rest != nil && a.Rest.Status == Affected {
+	a.Rest = s.rest(f.causes, at)
+	if f.causes[0].factors == nil || a.Rest != nil && a.Rest.Status == Affected {
 		a.Breakdowns = s.breakdowns(at)
 	}
 	if from.IsZero() {

@@ -172,7 +172,8 @@ func (c *Cases) NearestRelease(at time.Time) (found *chats.Release) {
 	best := time.Hour
 	for i := range c.Releases {
 		if distance := c.Releases[i].At.Sub(at).Abs(); distance <= best {
-			found, best = &c.Releases[i], distance
+			found = &c.Releases[i]
+			best = distance
 		}
 	}
 	return found
@@ -201,7 +202,8 @@ func (c *Cases) judgedCases(end int64) []judgedCase {
 		c.Finish()
 		c.clock = max(c.clock, c.set.Clock())
 		for each := c; each != nil; each = each.second {
-			each.clock, each.Periods = c.clock, c.Periods
+			each.clock = c.clock
+			each.Periods = c.Periods
 			each.finish()
 		}
 	}

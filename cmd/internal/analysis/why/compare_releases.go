@@ -24,7 +24,8 @@ func (s *sample) compareReleases(a *Answer, from int) {
 	}
 	a.SideBySide = true
 	sides := newSample(slices.Concat(others, own), s.values)
-	sides.calls, sides.byRelease = s.calls, true
+	sides.calls = s.calls
+	sides.byRelease = true
 	found := sides.bestCandidate(len(others), keepAll)
 	if found.score == 0 {
 		return
@@ -49,7 +50,8 @@ func (s *sample) worstNewRelease(from int) (worst uint32) {
 			continue
 		}
 		if score := differenceScore(now[id], rest); score > highest {
-			worst, highest = uint32(id), score
+			worst = uint32(id)
+			highest = score
 		}
 	}
 	return worst

@@ -102,11 +102,13 @@ func (s *sample) compareHours(c candidate, from, to, history, cycle int, keep fu
 		}
 		one := s.tallyOf(i)
 		matches := c.matches(in)
-		shown, weight := &h.now, 1.0
+		shown := &h.now
+		weight := 1.0
 		if from <= i && i < to {
 			add(&now, one, 1, matches)
 		} else {
-			shown, weight = &h.usual, float64(occurrences[i])/most
+			shown = &h.usual
+			weight = float64(occurrences[i]) / most
 			add(&same, one, weight, matches)
 			add(&other, one, 1-weight, matches)
 		}
@@ -156,14 +158,16 @@ func (s *sample) skipUsualHours(c candidate, from int) int {
 	const step = 30 * time.Minute
 	excessFrom := func(i int) float64 { return s.compareHours(c, i, len(s.cases), from, day, keepAll).excess }
 	start := time.Unix(0, s.cases[from].at)
-	best, at := max(minUnusualScore, excessFrom(from)), from
+	best := max(minUnusualScore, excessFrom(from))
+	at := from
 	for t := start.Truncate(step).Add(step); t.Sub(start) < 24*time.Hour; t = t.Add(step) {
 		i := s.index(t.UnixNano())
 		if len(s.cases)-i < minCases {
 			break
 		}
 		if excess := excessFrom(i); excess > best && s.compareHours(c, from, i, from, day, keepAll).isUsual() {
-			best, at = excess, i
+			best = excess
+			at = i
 		}
 	}
 	return at

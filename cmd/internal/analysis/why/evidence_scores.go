@@ -26,7 +26,8 @@ func excessScore(factor float64, now, before, allNow, allBefore tally) float64 {
 	if now.bad < minBad || allBefore.all <= 0 {
 		return 0
 	}
-	rest, usual := allBefore.minus(before), before.all/allBefore.all*allNow.all
+	rest := allBefore.minus(before)
+	usual := before.all / allBefore.all * allNow.all
 	own := min(1, usual/now.all)
 	p := own*before.rate() + (1-own)*rest.rate()
 	variance := own*own*before.rate()*(1-before.rate())/(before.all+1) + (1-own)*(1-own)*rest.rate()*(1-rest.rate())/(rest.all+1)

@@ -85,7 +85,8 @@ func (a *Answer) isStrongerThan(b *Answer) bool {
 func (a *Answer) evidence() float64 {
 	now, before := a.Now, a.Before
 	if len(a.Causes) > 0 && a.Causes[0].Before.All > 0 {
-		now, before = a.Causes[0].Share, a.Causes[0].Before
+		now = a.Causes[0].Share
+		before = a.Causes[0].Before
 	}
 	if now.Percent() <= before.Percent() {
 		return 0

@@ -112,7 +112,8 @@ func Names() (list []string) {
 // Lookup returns the question for an alert or KPI name, ignoring case. It also accepts the former
 // name of a KPI, because scripts may still use it.
 func Lookup(name string) (*Question, error) {
-	former, similar := formerNames(), ""
+	former := formerNames()
+	similar := ""
 	for i := range questions {
 		if item, ok := questions[i].measure.ItemIn(strings.TrimSpace(name)); ok {
 			q := questions[i].about(item)

@@ -52,10 +52,12 @@ func (s *sample) candidateOnset(c candidate, from int) int {
 	best, at, earliest := 0.0, len(s.cases), s.earliestOnset(len(s.cases)/4)
 	for i := len(s.cases) - 1; i > 0; i-- {
 		one := bad(i)
-		was, now = was.minus(one), now.plus(one)
+		was = was.minus(one)
+		now = now.plus(one)
 		if now.rate() > was.rate() && i >= earliest {
 			if sum := logLikelihood(was) + logLikelihood(now); sum > best {
-				best, at = sum, i
+				best = sum
+				at = i
 			}
 		}
 	}
@@ -73,12 +75,15 @@ func (s *sample) changePoint() int {
 			each[n] = each[n].plus(one)
 		}
 	}
-	before, now := make([]tally, len(s.values)), make([]tally, len(s.values))
+	before := make([]tally, len(s.values))
+	now := make([]tally, len(s.values))
 	var allBefore, allNow tally
 	for i := range s.cases {
 		count(i, before, &allBefore)
 	}
-	best, at, next := 0.0, len(s.cases), 16.0
+	best := 0.0
+	at := len(s.cases)
+	next := 16.0
 	for i, earliest := len(s.cases)-1, s.earliestOnset(len(s.cases)/2); i >= earliest; i-- {
 		count(i, now, &allNow)
 		if allNow.all < next {
@@ -88,12 +93,14 @@ func (s *sample) changePoint() int {
 		allWas := allBefore.minus(allNow)
 		all := newTotals(allNow, allWas)
 		if score := all.score(); score > best {
-			best, at = score, i
+			best = score
+			at = i
 		}
 		for n := range now {
 			was := before[n].minus(now[n])
 			if score := s.attributeScore(n, now[n], was, all); score > best && s.canBeCause(n, now[n], was, allNow, allWas) {
-				best, at = score, i
+				best = score
+				at = i
 			}
 		}
 	}

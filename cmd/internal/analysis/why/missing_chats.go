@@ -73,9 +73,11 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 		return a
 	}
 	slices.SortFunc(days, func(a, b []float64) int { return int(a[0] - b[0]) })
-	now, usual := count(span), days[(len(days)-1)/2]
+	now := count(span)
+	usual := days[(len(days)-1)/2]
 	missing := func(id int) Share { return Share{Bad: int(max(0, usual[id]-now[id])), All: int(usual[id])} }
-	a.Now, a.Before = missing(0), Share{All: int(usual[0])}
+	a.Now = missing(0)
+	a.Before = Share{All: int(usual[0])}
 	cause := Cause{Share: a.Now, Before: a.Before}
 	for id := 1; id < len(c.Values); id++ {
 		group := missing(id)

@@ -127,9 +127,11 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	// win by a margin. One attribute must beat "everything got worse" by this penalty, and a
 	// combination of two must likewise beat one attribute.
 	penalty := math.Log(float64(tried))
-	best, margin := overall, 2*penalty
+	best := overall
+	margin := 2 * penalty
 	if len(singles) > 0 && (overall.score == 0 || singles[0].score > overall.score+penalty) {
-		best, margin = singles[0], penalty
+		best = singles[0]
+		margin = penalty
 		for _, c := range singles {
 			// Prefer "tool crm: timeout" to "tool crm" if it scores nearly as high, because the
 			// error is more informative.
@@ -153,7 +155,8 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 					excessScore(minOddsRatio, pair[n], pairBefore[n], now[n], before[n]))
 			}
 			if score > best.score+margin {
-				best, margin = candidate{[]uint32{c.factors[0], uint32(n)}, score}, 1
+				best = candidate{[]uint32{c.factors[0], uint32(n)}, score}
+				margin = 1
 			}
 		}
 	}

@@ -34,7 +34,8 @@ type rejectionPoint struct {
 func (l *rejectionLog) add(_ int64, _ *event.Event, r *event.Reject) {
 	if l.shared || l.byClass == nil {
 		earlier := l.byClass
-		l.byClass, l.shared = map[rejections.Class]float64{}, false
+		l.byClass = map[rejections.Class]float64{}
+		l.shared = false
 		maps.Copy(l.byClass, earlier)
 	}
 	l.byClass[rejections.Class{Kind: r.Kind, Reason: r.Reason}] += float64(max(1, r.ReceiverRejected))
@@ -83,7 +84,8 @@ func (l *rejectionLog) rise(set *collectors.Set, until time.Time) (found *Reject
 			since.ByClass[class] = n - p.byClass[class]
 		}
 		if since.RisenSince(rejections.Counts{ByClass: p.byClass, Traffic: float64(p.All)}) != nil {
-			best, found = score, &Rejections{time.Unix(0, p.at), now, p.Share}
+			best = score
+			found = &Rejections{time.Unix(0, p.at), now, p.Share}
 		}
 	}
 	return found

@@ -55,9 +55,11 @@ func newSample(cases []judgedCase, values []chats.DimensionValue) *sample {
 // weightedPercent returns the value for Answer.Weighted.
 func (s *sample) weightedPercent(a Answer) *float64 {
 	const minPoints, minShare = 2, 0.2
-	from, plain := a.Before.All, a.Now.Percent()
+	from := a.Before.All
+	plain := a.Now.Percent()
 	if a.Since.IsZero() {
-		from, plain = 0, a.Now.Plus(a.Before).Percent()
+		from = 0
+		plain = a.Now.Plus(a.Before).Percent()
 	}
 	_, all := s.count(from, len(s.cases), nil)
 	weighted := 100 * all.bad / all.all

@@ -41,7 +41,8 @@ func (x *indexShard) home(k uint64) int {
 }
 
 func (x *indexShard) nextSlot(p int) int {
-	if p++; p == len(x.slots) {
+	p++
+	if p == len(x.slots) {
 		return 0
 	}
 	return p
@@ -132,7 +133,8 @@ func (t *Keyed[V]) Remove(i uint32) {
 	// A lookup stops at the first empty slot, so move later entries back if the new gap would hide
 	// them.
 	for q := x.nextSlot(p); x.slots[q] != 0; q = x.nextSlot(q) {
-		home, n := x.home(t.Key(x.slots[q]&MaxKeyed)), len(x.slots)
+		home := x.home(t.Key(x.slots[q] & MaxKeyed))
+		n := len(x.slots)
 		if (q-home+n)%n >= (q-p+n)%n {
 			x.slots[p] = x.slots[q]
 			p = q

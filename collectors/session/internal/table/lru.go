@@ -45,7 +45,9 @@ func (l *LRU[V]) Touch(k uint64, at, since int64) *V {
 		var none V
 		r.val = none
 	}
-	r.at, r.older, r.newer = at, l.newest, 0
+	r.at = at
+	r.older = l.newest
+	r.newer = 0
 	if l.newest != 0 {
 		l.keyed.Edit(l.newest).newer = i
 	} else {
@@ -108,7 +110,8 @@ func (l *LRU[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
 func (l *LRU[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 	l.Reset()
 	for range r.Len(9) {
-		k, at := r.Word(), r.Int()
+		k := r.Word()
+		at := r.Int()
 		if r.Err() != nil || l.Len() == MaxKeyed || l.keyed.Get(k) != 0 || l.newest != 0 && at < l.keyed.At(l.newest).at {
 			r.Fail()
 			return

@@ -82,7 +82,8 @@ func (r *Recent) DropOldest() {
 	r.head++
 	if r.head-r.base == recentChunk {
 		r.chunks[0] = nil
-		r.chunks, r.base = r.chunks[1:], r.head
+		r.chunks = r.chunks[1:]
+		r.base = r.head
 	}
 	if len(r.slots) > minRecent && r.Len() < len(r.slots)/8 {
 		r.resize(len(r.slots) / 2)
@@ -105,7 +106,8 @@ func (r *Recent) remove(i uint32) {
 
 func (r *Recent) resize(size int) {
 	old := r.slots
-	r.slots, r.shift = make([]uint64, size), 64
+	r.slots = make([]uint64, size)
+	r.shift = 64
 	for n := size; n > 1; n /= 2 {
 		r.shift--
 	}
@@ -140,7 +142,8 @@ func (r *Recent) Freeze() func(*codec.Writer) {
 // is invalid.
 func (r *Recent) Restore(from *codec.Reader) {
 	for range from.Len(17) {
-		k, at := Key{from.Word(), from.Word()}, from.Int()
+		k := Key{from.Word(), from.Word()}
+		at := from.Int()
 		if k == (Key{}) || !r.Add(k, at) {
 			from.Fail()
 			return

@@ -278,7 +278,8 @@ func (m *Map[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 				r.Fail()
 				return
 			}
-			p.slots[at], last = s, s.key
+			p.slots[at] = s
+			last = s.key
 			p.n++
 			m.n++
 		}

@@ -49,7 +49,8 @@ func (s *Slab[T]) At(i uint32) *T { return &s.chunks[i/chunkSize][i%chunkSize] }
 func (s *Slab[T]) Edit(i uint32) *T {
 	if c := i / chunkSize; s.frozen[c] {
 		copied := *s.chunks[c]
-		s.chunks[c], s.frozen[c] = &copied, false
+		s.chunks[c] = &copied
+		s.frozen[c] = false
 	}
 	return s.At(i)
 }

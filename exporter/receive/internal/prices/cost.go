@@ -18,9 +18,11 @@ func (m *Model) Cost(t event.Tokens, audio Audio) (float64, error) {
 	if m.freeOutput && (r.output == nil || r.output.err != nil) {
 		r.output = &rate{}
 	}
-	uncached, visible := t.Input-min(t.Input, t.CacheRead+t.CacheWrite), t.Output-min(t.Output, t.Reasoning)
+	uncached := t.Input - min(t.Input, t.CacheRead+t.CacheWrite)
+	visible := t.Output - min(t.Output, t.Reasoning)
 	audioCached := min(audio.CacheRead, t.CacheRead)
-	audioIn, audioOut := min(audio.Input-min(audio.Input, audioCached), uncached), min(audio.Output, visible)
+	audioIn := min(audio.Input-min(audio.Input, audioCached), uncached)
+	audioOut := min(audio.Output, visible)
 	var usd float64
 	for _, item := range [...]struct {
 		tokens uint64
@@ -58,17 +60,21 @@ func (m *Model) WithOptionalOutputPrice() *Model {
 
 // ratesFor returns the prices for a call with the given number of input tokens.
 func (m *Model) ratesFor(inputTokens uint64) rates {
-	r, input := m.rates, float64(inputTokens)
+	r := m.rates
+	input := float64(inputTokens)
 	for _, s := range m.longContext {
 		if input > s.above {
-			r.input, r.output = cmp.Or(s.input, r.input), cmp.Or(s.output, r.output)
-			r.cacheRead, r.cacheWrite = cmp.Or(s.cacheRead, r.cacheRead), cmp.Or(s.cacheWrite, r.cacheWrite)
+			r.input = cmp.Or(s.input, r.input)
+			r.output = cmp.Or(s.output, r.output)
+			r.cacheRead = cmp.Or(s.cacheRead, r.cacheRead)
+			r.cacheWrite = cmp.Or(s.cacheWrite, r.cacheWrite)
 		}
 	}
 	for _, s := range m.tiers {
 		if input > s.above && s.input != nil {
 			r.input, r.output, r.reasoning = s.input, cmp.Or(s.output, m.output), cmp.Or(s.reasoning, s.output, m.reasoning)
-			r.cacheRead, r.cacheWrite = s.cacheRead, s.cacheWrite
+			r.cacheRead = s.cacheRead
+			r.cacheWrite = s.cacheWrite
 		}
 	}
 	return r

@@ -68,7 +68,9 @@ func Read(in io.Reader) (List, error) {
 		}
 		return nil, fmt.Errorf("expected JSON in LiteLLM's price list format: %w", err)
 	}
-	list, wellFormed, listCurrency := List{}, false, currencyOf(all)
+	list := List{}
+	wellFormed := false
+	listCurrency := currencyOf(all)
 	var malformed error
 	for _, name := range slices.Sorted(maps.Keys(all)) {
 		var fields map[string]jsontext.Value
@@ -199,13 +201,15 @@ func (m *Model) unusablePrice() error {
 // blankTrailingCommas replaces trailing commas in JSON objects and arrays with spaces, in place.
 // Hand-edited lists often have them.
 func blankTrailingCommas(text []byte) []byte {
-	comma, quoted := -1, false
+	comma := -1
+	quoted := false
 	for i := 0; i < len(text); i++ {
 		switch c := text[i]; {
 		case c == '\\' && quoted:
 			i++
 		case c == '"':
-			comma, quoted = -1, !quoted
+			comma = -1
+			quoted = !quoted
 		case quoted, c == ' ', c == '\t', c == '\r', c == '\n':
 		case c == ',':
 			comma = i
@@ -300,7 +304,8 @@ func (l List) Find(provider string, names ...string) (*Model, error) {
 
 // lookup returns the entry that best matches a name, or nil. Both the name and the entry may have the provider as a prefix.
 func (l List) lookup(provider, name string) *Model {
-	provider, name = strings.ToLower(provider), strings.ToLower(name)
+	provider = strings.ToLower(provider)
+	name = strings.ToLower(name)
 	provider = cmp.Or(providerPrefixes[provider], provider)
 	for {
 		plain := fineTuned.ReplaceAllString(versionSuffix.ReplaceAllString(regionPrefix.ReplaceAllString(name, ""), ""), "$1")

@@ -60,7 +60,9 @@ func (q *queue) sendBatch(ctx context.Context, messages []*nats.Msg) error {
 	for i, m := range messages {
 		clear(next.Header)
 		maps.Copy(next.Header, m.Header)
-		next.Subject, next.Data, sequence[0] = m.Subject, m.Data, strconv.Itoa(i+1)
+		next.Subject = m.Subject
+		next.Data = m.Data
+		sequence[0] = strconv.Itoa(i + 1)
 		next.Header["Nats-Batch-Id"], next.Header["Nats-Batch-Sequence"] = name, sequence
 		if i == len(messages)-1 {
 			break

@@ -85,7 +85,8 @@ func (r *batchRule) minMessages() int {
 func (r *batchRule) set(minimum int) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	r.minimum, r.expires = minimum, time.Now().Add(ruleLifetime)
+	r.minimum = minimum
+	r.expires = time.Now().Add(ruleLifetime)
 }
 
 // check returns nil if n messages should be sent as an atomic batch. It asks the server every time,
@@ -134,7 +135,8 @@ func (r *batchRule) apply(c *api.StreamConfig, n int) error {
 	if c.Replicas > 1 || jetstream.DeclaresSync(c) || r.nc.ConnectedServerName() == stream.SyncingServerName {
 		minimum = smallBatch
 	}
-	if r.set(minimum); n < minimum {
+	r.set(minimum)
+	if n < minimum {
 		return errTooFew
 	}
 	return nil
@@ -147,7 +149,9 @@ func (r *batchRule) readConfig(ctx context.Context, name string, target *targetS
 		if err != nil && !errors.Is(err, nats.ErrPermissionViolation) {
 			return nil, err
 		}
-		target.probed, target.reconnects, target.denied = true, reconnects, err
+		target.probed = true
+		target.reconnects = reconnects
+		target.denied = err
 	}
 	if target.denied != nil {
 		return nil, fmt.Errorf("failed to check the stream's republish setting: %w; grant this permission to the receiver's NATS user "+

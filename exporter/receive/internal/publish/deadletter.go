@@ -67,7 +67,9 @@ func (p *Publisher) RunDeadLetters(ctx context.Context) {
 func (p *Publisher) FlushDeadLetters(ctx context.Context) {
 	q := &p.deadLetters
 	if q.source == "" {
-		q.source, q.sent, q.unacked = "/receive/"+rand.Text(), map[event.Reject]int{}, map[event.Reject]uint64{}
+		q.source = "/receive/" + rand.Text()
+		q.sent = map[event.Reject]int{}
+		q.unacked = map[event.Reject]uint64{}
 	}
 	// A dead letter may have been stored even if its acknowledgement was lost, so a retry must have
 	// the same ID and the same count. New rejections wait for the next dead letter, because

@@ -34,9 +34,11 @@ func (t *idTracker) track(m *nats.Msg, kind event.Kind) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.entries == nil {
-		t.seed, t.entries = maphash.MakeSeed(), make([]idEntry, trackedIDs)
+		t.seed = maphash.MakeSeed()
+		t.entries = make([]idEntry, trackedIDs)
 	}
-	id, payload := maphash.String(t.seed, m.Header.Get(nats.MsgIdHdr)), maphash.Bytes(t.seed, m.Data)
+	id := maphash.String(t.seed, m.Header.Get(nats.MsgIdHdr))
+	payload := maphash.Bytes(t.seed, m.Data)
 	switch entry := &t.entries[id%trackedIDs]; {
 	case entry.id != id:
 		*entry = idEntry{id: id, payload: payload, kind: kind}

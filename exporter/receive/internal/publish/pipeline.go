@@ -76,7 +76,8 @@ func (p *Publisher) Idle() bool { return len(p.slots) == 0 }
 
 // publishEach publishes a chunk as single messages, and waits for their acknowledgements.
 func (p *Publisher) publishEach(from *chunk) (r result) {
-	c, drained := &call{messages: from.messages, outcomes: make([]error, 0, len(from.messages))}, make(chan struct{})
+	c := &call{messages: from.messages, outcomes: make([]error, 0, len(from.messages))}
+	drained := make(chan struct{})
 	for range c.messages {
 		if !p.acquire(from.ctx) || !p.sendNext(c) {
 			break
@@ -130,9 +131,12 @@ func (p *Publisher) sendNext(c *call) bool {
 		return false
 	}
 	p.lastKey++
-	key, index := p.lastKey, len(c.outcomes)
-	c.outcomes, c.pending = append(c.outcomes, errPending), c.pending+1
-	if p.inFlight[key] = (flight{call: c, index: index}); len(p.inFlight) == 1 {
+	key := p.lastKey
+	index := len(c.outcomes)
+	c.outcomes = append(c.outcomes, errPending)
+	c.pending++
+	p.inFlight[key] = (flight{call: c, index: index})
+	if len(p.inFlight) == 1 {
 		p.ackTimer.Reset(AckTimeout)
 	}
 	p.mu.Unlock()
@@ -155,9 +159,11 @@ func (p *Publisher) handleAck(reply *nats.Msg) {
 	key, _ := strconv.ParseUint(reply.Subject[len(p.inbox):], 16, 64) // no message has the key 0
 	// Nearly every reply is {"stream":"NAME","seq":NUMBER}, so the text before the number is decoded only once.
 	prefix := bytes.TrimRight(reply.Data, "0123456789}")
-	ack, err := pubAck{Stream: p.plainAcks[string(prefix)]}, error(nil)
+	ack := pubAck{Stream: p.plainAcks[string(prefix)]}
+	var err error
 	if ack.Stream == "" {
-		if ack, err = decodeAck(reply); err == nil && !ack.Duplicate && bytes.HasSuffix(prefix, []byte(`"seq":`)) {
+		ack, err = decodeAck(reply)
+		if err == nil && !ack.Duplicate && bytes.HasSuffix(prefix, []byte(`"seq":`)) {
 			p.plainAcks[string(prefix)] = ack.Stream
 		}
 	}
@@ -231,7 +237,8 @@ func (p *Publisher) settle(key uint64, err error) {
 	if !ok {
 		return
 	}
-	if delete(p.inFlight, key); len(p.inFlight) == 0 {
+	delete(p.inFlight, key)
+	if len(p.inFlight) == 0 {
 		p.ackTimer.Stop()
 	} else {
 		p.ackTimer.Reset(AckTimeout)
@@ -239,7 +246,8 @@ func (p *Publisher) settle(key uint64, err error) {
 	<-p.slots
 	p.recordForReady(f.messages[f.index], err)
 	f.outcomes[f.index], f.failed = err, f.failed || err != nil && !isTooLarge(err)
-	if f.pending--; f.pending == 0 && f.drained != nil {
+	f.pending--
+	if f.pending == 0 && f.drained != nil {
 		close(f.drained)
 	}
 }

@@ -50,7 +50,8 @@ func New(nc *nats.Conn, subject string, streamAPI jetstream.API, log *slog.Logge
 	}
 	p := &Publisher{nc: nc, js: js, subject: cmp.Or(subject, "bot.events")}
 	for _, q := range []*queue{&p.events, &p.spans} {
-		q.publisher, q.rule = p, &batchRule{nc: nc, api: streamAPI, log: log, streams: map[string]*targetStream{}}
+		q.publisher = p
+		q.rule = &batchRule{nc: nc, api: streamAPI, log: log, streams: map[string]*targetStream{}}
 	}
 	if err := p.startPipeline(); err != nil {
 		return nil, err
@@ -68,7 +69,8 @@ func (p *Publisher) Publish(ctx context.Context, messages iter.Seq[*nats.Msg]) (
 	settled := 0
 	for c := range chunks(ctx, messages) {
 		r := p.queueOf(c.messages[0]).publish(c)
-		oversized, settled = append(oversized, r.oversized...), settled+r.settled
+		oversized = append(oversized, r.oversized...)
+		settled += r.settled
 		if r.err != nil {
 			return oversized, partialError{r.err, settled}
 		}

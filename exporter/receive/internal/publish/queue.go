@@ -46,7 +46,8 @@ func chunks(ctx context.Context, messages iter.Seq[*nats.Msg]) iter.Seq[*chunk] 
 				}
 				c = &chunk{ctx: ctx}
 			}
-			c.messages, c.size = append(c.messages, m), c.size+len(m.Data)
+			c.messages = append(c.messages, m)
+			c.size += len(m.Data)
 		}
 		if len(c.messages) > 0 {
 			yield(c)
@@ -76,7 +77,8 @@ func (q *queue) publish(c *chunk) result {
 		q.waiting = slices.DeleteFunc(q.waiting, func(other *chunk) bool { return other == c }) // if the request was canceled
 	}()
 	q.mu.Lock()
-	if q.unfinished += len(c.messages); !q.batching && q.unfinished < q.rule.minMessages() {
+	q.unfinished += len(c.messages)
+	if !q.batching && q.unfinished < q.rule.minMessages() {
 		q.mu.Unlock()
 		return q.publisher.publishEach(c)
 	}
@@ -118,7 +120,9 @@ func (q *queue) nextRound() (round []*chunk) {
 		if n > 0 && (n+len(c.messages) > maxBatchMessages || size+c.size > maxBatchBytes) {
 			break
 		}
-		round, n, size = append(round, c), n+len(c.messages), size+c.size
+		round = append(round, c)
+		n += len(c.messages)
+		size += c.size
 	}
 	q.waiting, q.draining, q.batching = slices.Delete(q.waiting, 0, len(round)), n > 0, n >= q.rule.minMessages()
 	return round

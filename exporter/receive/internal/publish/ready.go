@@ -31,13 +31,15 @@ func (p *Publisher) Ready(ctx context.Context) error {
 		return p.explain(err)
 	}
 	p.mu.Lock()
-	m, stale := p.lastFailed, time.Since(p.lastFailedAt) > maxResendDelay
+	m := p.lastFailed
+	stale := time.Since(p.lastFailedAt) > maxResendDelay
 	p.mu.Unlock()
 	if m == nil || stale {
 		return nil
 	}
 	retry := nats.NewMsg(m.Subject)
-	retry.Header, retry.Data = m.Header, m.Data
+	retry.Header = m.Header
+	retry.Data = m.Data
 	_, err = p.js.PublishMsg(ctx, retry, api.WithRetryAttempts(0))
 	p.mu.Lock()
 	defer p.mu.Unlock()
@@ -57,7 +59,9 @@ func (p *Publisher) recordForReady(m *nats.Msg, err error) {
 	if p.queueOf(m) != &p.events { // a missing span stream must not affect readiness for events
 		return
 	}
-	if p.lastFailed = nil; err != nil && !isTooLarge(err) && !isDisconnected(err) {
-		p.lastFailed, p.lastFailedAt = m, time.Now()
+	p.lastFailed = nil
+	if err != nil && !isTooLarge(err) && !isDisconnected(err) {
+		p.lastFailed = m
+		p.lastFailedAt = time.Now()
 	}
 }

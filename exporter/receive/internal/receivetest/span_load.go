@@ -41,7 +41,8 @@ func (l SpanLoad) Request(n int) []byte {
 			Kind: trace.Span_SPAN_KIND_SERVER,
 		}
 		if parent != 0 {
-			s.ParentSpanId, s.Kind = []byte{parent, 1, 2, 3, 4, 5, 6, 7}, trace.Span_SPAN_KIND_INTERNAL
+			s.ParentSpanId = []byte{parent, 1, 2, 3, 4, 5, 6, 7}
+			s.Kind = trace.Span_SPAN_KIND_INTERNAL
 		}
 		if l.Prompt > 0 && len(attributes) > 3 {
 			s.Attributes = append(s.Attributes, text("gen_ai.input.messages", strings.Repeat("p", l.Prompt)))

@@ -100,7 +100,8 @@ func spanMessages(subjectPrefix string, spans []*span.Span, path span.Path, limi
 				m.Header.Set(name, span.TruncateName(v))
 			}
 		}
-		messages, spans = append(messages, m), spans[n:]
+		messages = append(messages, m)
+		spans = spans[n:]
 	}
 	return messages
 }
@@ -121,7 +122,8 @@ func (s *Store) ensureStream(ctx context.Context) (subject string, err error) {
 	if known := s.subjectPrefix.Load(); known != nil {
 		return *known, nil
 	}
-	if subject, err = s.findStream(ctx); errors.Is(err, stream.ErrNoStream) {
+	subject, err = s.findStream(ctx)
+	if errors.Is(err, stream.ErrNoStream) {
 		if err = s.createStream(ctx); err == nil {
 			subject, err = s.findStream(ctx)
 		}

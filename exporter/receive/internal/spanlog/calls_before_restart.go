@@ -54,7 +54,8 @@ func (r *SeenTraces) load() {
 			return
 		}
 	}
-	calls, decoder := map[string]bool{}, event.NewDecoder(r.events)
+	calls := map[string]bool{}
+	decoder := event.NewDecoder(r.events)
 	err := jetstream.ReadLast(ctx, r.Conn, jetstream.Options{API: r.API, Stream: r.EventStream, Failed: r.Failed}, maxScannedMessages, 0,
 		func(m stream.Message) {
 			var e event.Event

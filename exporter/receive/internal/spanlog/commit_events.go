@@ -87,13 +87,15 @@ func (r *spanReader) publish(ctx context.Context, out *output) error {
 		return nil
 	}
 	// Compare wall clocks, because the monotonic clock stops while a machine is suspended.
-	start, sent := time.Now().Round(0), 0
+	start := time.Now().Round(0)
+	sent := 0
 	oversized, err := r.host.Publisher.Publish(ctx, func(yield func(*nats.Msg) bool) {
 		for _, e := range out.events {
 			if sent > 0 && time.Since(start) > markRecheck {
 				return
 			}
-			if sent++; !yield(e.value) {
+			sent++
+			if !yield(e.value) {
 				return
 			}
 		}
@@ -136,7 +138,9 @@ const publishFailed = "failed to store chat events derived from traces; retrying
 
 // marked records the result of an attempt to write a progress mark.
 func (r *spanReader) marked(err error) {
-	if r.markedAt, r.unmarked = time.Now(), err != nil; r.unmarked {
+	r.markedAt = time.Now()
+	r.unmarked = err != nil
+	if r.unmarked {
 		r.host.Log.Warn("failed to save progress in the span stream; retrying later", "stream", r.stream.Name, "err", err)
 	}
 }

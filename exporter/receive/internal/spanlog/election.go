@@ -104,7 +104,8 @@ func (e *election) step(ctx context.Context) {
 	}
 	if err := e.monitor.measure(ctx); errors.Is(err, stream.ErrNoStream) {
 		// A new span stream may have another subject prefix.
-		if e.awaitStream(ctx); ctx.Err() == nil && !e.unsupported {
+		e.awaitStream(ctx)
+		if ctx.Err() == nil && !e.unsupported {
 			e.claim(ctx)
 		}
 	} else if err != nil {
@@ -156,7 +157,8 @@ func (e *election) startReading(ctx context.Context) {
 // stopReading stops the reader and frees its memory.
 func (e *election) stopReading() {
 	e.stopReader()
-	e.reader, e.stopReader = nil, nil
+	e.reader = nil
+	e.stopReader = nil
 	e.active.Store(false)
 }
 

@@ -43,6 +43,7 @@ func (r *spanReader) abandonStream(ctx context.Context, err error) bool {
 			r.reportDropped(lost, "the span stream was deleted")
 		}
 	}
-	r.turns, r.unmarked = nil, false
+	r.turns = nil
+	r.unmarked = false
 	return true
 }

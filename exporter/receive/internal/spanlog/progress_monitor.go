@@ -23,7 +23,8 @@ type Status struct {
 func (s *Store) Status() Status {
 	status := Status{Active: s.active.Load(), Dropped: s.dropped.Load(), Unreadable: s.unreadable.Load()}
 	if p := s.progress.Load(); p != nil {
-		if status.InUse = true; p.oldestSpanAt != 0 {
+		status.InUse = true
+		if p.oldestSpanAt != 0 {
 			status.Lag = max(0, time.Since(time.Unix(0, p.oldestSpanAt)))
 		}
 	}
@@ -84,7 +85,8 @@ func (m *progressMonitor) measure(ctx context.Context) error {
 	}
 	now := &progress{created: info.Created, done: info.Last, last: info.Last}
 	if oldest != nil {
-		now.done, now.oldestSpanAt = last.Done, oldest.Time
+		now.done = last.Done
+		now.oldestSpanAt = oldest.Time
 	}
 	if now.created.Equal(before.created) {
 		now.done, now.replaced = min(max(now.done, before.done), now.last), before.replaced // a full stream may drop the marks

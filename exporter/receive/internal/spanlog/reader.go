@@ -177,7 +177,8 @@ func (r *spanReader) open(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		r.points, r.done = nil, last.Done
+		r.points = nil
+		r.done = last.Done
 		r.position = stream.Position{Applied: stream.Applied{Seq: max(last.From, 1) - 1}}
 	}
 	info, err := r.source.Open(ctx, r.position)
@@ -190,7 +191,9 @@ func (r *spanReader) open(ctx context.Context) error {
 			r.accounted = info.First - 1
 		}
 	}
-	r.position.Created, r.position.Stream, r.behindSince = info.Created, info.Name, time.Time{}
+	r.position.Created = info.Created
+	r.position.Stream = info.Name
+	r.behindSince = time.Time{}
 	r.drained = false
 	return nil
 }
@@ -232,7 +235,8 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 		behind, err = r.tick(ctx)
 	} else {
 		var info stream.Info
-		if info, err = r.source.Check(ctx, r.position); err == nil {
+		info, err = r.source.Check(ctx, r.position)
+		if err == nil {
 			err = r.writeMark(ctx)
 		}
 		behind = info.Pending > 0
@@ -255,7 +259,8 @@ func (r *spanReader) idle(ctx context.Context) (err error) {
 func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
 	defer func() { r.lastTickAt = time.Now() }()
 	last, err := r.marks.last(ctx)
-	if behind = last.seq > r.position.Seq; behind || err != nil {
+	behind = last.seq > r.position.Seq
+	if behind || err != nil {
 		return behind, err
 	}
 	r.done = max(r.done, last.Done)
@@ -286,7 +291,9 @@ func (r *spanReader) process(ctx context.Context, messages []stream.Message) err
 	}
 	r.position.Applied = stream.NewApplied(last, r.position.Count+uint64(len(messages)))
 	r.done = max(r.done, last.Seq)
-	r.lastReadAt, r.lastTickAt, r.behindSince = time.Now(), time.Time{}, time.Time{}
+	r.lastReadAt = time.Now()
+	r.lastTickAt = time.Time{}
+	r.behindSince = time.Time{}
 	if time.Since(r.markedAt) > idleCheck { // the lag is measured by the marks, so write them even if there are no events
 		r.marked(r.writeMark(ctx))
 	}

@@ -146,11 +146,13 @@ func (r *spanReader) limitRetention(ctx context.Context, embedded bool) error {
 	if config.MaxAge == current {
 		return nil
 	}
-	from, to := model.Duration(current).String(), model.Duration(config.MaxAge).String()
+	from := model.Duration(current).String()
+	to := model.Duration(config.MaxAge).String()
 	shorter := current == 0 || config.MaxAge < current
 	if embedded {
 		config.Duplicates = min(config.Duplicates, config.MaxAge) // NATS rejects a longer duplicate window
-		if _, err = r.marks.js.UpdateStream(ctx, config); err == nil {
+		_, err = r.marks.js.UpdateStream(ctx, config)
+		if err == nil {
 			r.host.Log.Info("changed the span stream's retention", "stream", r.stream.Name, "from", from, "to", to)
 			return nil
 		}

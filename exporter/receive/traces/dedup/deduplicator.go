@@ -94,7 +94,8 @@ func (b *batch) deduplicate(steps []*Step) {
 		}
 		if span.MayHaveOwnCalls(s) {
 			s.called = s.called || b.calledBefore(s)
-			d.call, d.byAgent = !s.IsOutsideTotals(), true
+			d.call = !s.IsOutsideTotals()
+			d.byAgent = true
 			b.notifyAncestors(s.parentDigest, d)
 		}
 		b.recallDescendants(s)
@@ -194,14 +195,16 @@ func (b *batch) notifyAncestors(id digest, d descendant) {
 			switch {
 			case d.step == nil:
 			case d.call && p.calls: // the agent's event already includes the tokens of all nested calls
-				d.step.called, d.step.reported = true, d.step.reported || !d.byAgent
+				d.step.called = true
+				d.step.reported = d.step.reported || !d.byAgent
 				b.delivery.dependOn(p.delivery)
 			case !d.byAgent && p.dedupKey == digestOf(d.dedupKey) && (p.tokens || !d.tokens) && p.canReplace(d.step):
 				b.reportedBefore(p, d.step)
 			}
 			return
 		}
-		id, d.viaEarlierRequest = p.parent, true
+		id = p.parent
+		d.viaEarlierRequest = true
 	}
 }
 
@@ -218,11 +221,13 @@ func (b *batch) absorb(s *Step, d *descendant) bool {
 		if s.called {
 			return true
 		}
-		s.called, d.byAgent = true, true
+		s.called = true
+		d.byAgent = true
 		b.delivery.dependOn(d.delivery)
 		return false
 	case d.step != nil && !d.byAgent && !d.viaEarlierRequest && (s.DedupKey() == d.dedupKey || s.IsGuessed() && d.call):
-		s.duplicate, d.step.outer = true, s
+		s.duplicate = true
+		d.step.outer = s
 		s.inner = append(s.inner, d.step)
 	case !d.byAgent && s.DedupKey() == d.dedupKey, s.IsGuessed() && d.call:
 		s.duplicate = true
@@ -234,7 +239,8 @@ func (b *batch) absorb(s *Step, d *descendant) bool {
 // reportedBefore suppresses the event of span s, because span p from an earlier request has already
 // reported the same call or agent run.
 func (b *batch) reportedBefore(p *seenStep, s *Step) {
-	p.duplicateID, s.reported = s.idDigest, true
+	p.duplicateID = s.idDigest
+	s.reported = true
 	b.delivery.dependOn(p.delivery)
 }
 
@@ -245,7 +251,8 @@ func (b *batch) hasKnownAncestor(s *Step) bool {
 		if parent == nil {
 			return b.lookup(s.parentDigest) != nil
 		}
-		if s = parent; s.IsActivity() {
+		s = parent
+		if s.IsActivity() {
 			return true
 		}
 	}

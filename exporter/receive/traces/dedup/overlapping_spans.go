@@ -116,7 +116,8 @@ func pairWithoutTokens(steps []*Step) {
 	for _, s := range steps {
 		if s.Kind() == event.LLMCalled && s.HasOwnEvent() {
 			key := s.contentKey()
-			key.input, key.output = unknownTokens, unknownTokens
+			key.input = unknownTokens
+			key.output = unknownTokens
 			alike[key] = append(alike[key], s)
 		}
 	}

@@ -28,7 +28,8 @@ func markSpringSums(steps []*Step) {
 				s.sumOf = call
 				fallthrough
 			default:
-				call, tools = s, false
+				call = s
+				tools = false
 			}
 		}
 	}

@@ -13,7 +13,8 @@ import (
 type Segment struct{ handle unique.Handle[string] }
 
 func newSegment(name string) Segment {
-	if name = span.TruncateName(name); name == "" {
+	name = span.TruncateName(name)
+	if name == "" {
 		return Segment{}
 	}
 	return Segment{unique.Make(name)}
@@ -37,7 +38,8 @@ func (m *segmentMemory) get(id digest) Segment { return cmp.Or(m.current[id], m.
 
 func (m *segmentMemory) put(id digest, name Segment) {
 	if m.current == nil || len(m.current) >= maxRemembered {
-		m.previous, m.current = m.current, map[digest]Segment{}
+		m.previous = m.current
+		m.current = map[digest]Segment{}
 	}
 	m.current[id] = name
 }

@@ -32,7 +32,8 @@ func (b *batch) pairUsageRecords(steps []*Step) {
 			continue
 		}
 		if p := b.earlierUsageTwin(s); p != nil {
-			p.usageTwin, s.reported = s.idDigest, true
+			p.usageTwin = s.idDigest
+			s.reported = true
 			b.delivery.dependOn(p.delivery)
 		}
 	}
@@ -67,7 +68,8 @@ func matchUsageRecords(records, calls []*Step) {
 // recordedCall returns the call whose usage s records, or nil. It examines only the last maxPerKey
 // calls.
 func (s *Step) recordedCall(calls []*Step) (nearest *Step) {
-	at, models := s.Interval(), s.modelNames()
+	at := s.Interval()
+	models := s.modelNames()
 	for _, call := range calls[max(0, len(calls)-maxPerKey):] {
 		if call.usageTwin.isUnsetOr(s.idDigest) && mayRecord(at, call.Interval()) &&
 			(nearest == nil || at.EndGap(call.Interval()) < at.EndGap(nearest.Interval())) &&
@@ -81,7 +83,9 @@ func (s *Step) recordedCall(calls []*Step) (nearest *Step) {
 // earlierUsageTwin returns the call that the record s repeats, or the record that repeats the call
 // s, from an earlier request. It returns nil if there is none.
 func (b *batch) earlierUsageTwin(s *Step) (nearest *seenStep) {
-	key, trace, at := s.contentKey(), digestOf(s.Trace()), s.Interval()
+	key := s.contentKey()
+	trace := digestOf(s.Trace())
+	at := s.Interval()
 	for _, name := range s.modelNames() {
 		key.value = name
 		for _, m := range []*generation{&b.previous, &b.current} {
@@ -98,7 +102,8 @@ func (b *batch) earlierUsageTwin(s *Step) (nearest *seenStep) {
 // canPairUsage reports whether two spans with the same trace, model and tokens are a call and its
 // usage record, in either order.
 func (p *seenStep) canPairUsage(s *Step) bool {
-	record, call := s.Interval(), p.Interval
+	record := s.Interval()
+	call := p.Interval
 	if p.guessed {
 		record, call = call, record
 	}

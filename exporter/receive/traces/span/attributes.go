@@ -41,17 +41,23 @@ type attributes []attribute
 func (attrs *attributes) add(name string, value any) {
 	a := attribute{name: name}
 	if known := keptAttributes[name]; known != nil {
-		a.name, a.fields, a.sharedName = known.name, known.fields, true
+		a.name = known.name
+		a.fields = known.fields
+		a.sharedName = true
 	}
 	switch v := value.(type) {
 	case string:
-		a.text, a.kind = strings.ToValidUTF8(v, "\uFFFD"), isText
+		a.text = strings.ToValidUTF8(v, "\uFFFD")
+		a.kind = isText
 	case int64:
-		a.integer, a.kind = v, isInteger
+		a.integer = v
+		a.kind = isInteger
 	case float64:
-		a.number, a.kind = v, isNumber
+		a.number = v
+		a.kind = isNumber
 	case bool:
-		if a.kind = isBool; v {
+		a.kind = isBool
+		if v {
 			a.integer = 1
 		}
 	}
@@ -72,7 +78,9 @@ type unpacker = func(text string, found *attributes)
 // setName names an attribute of a stored span.
 func (a *attribute) setName(name []byte, cache *stringCache) {
 	if known := keptAttributes[string(name)]; known != nil {
-		a.name, a.fields, a.sharedName = known.name, known.fields, true
+		a.name = known.name
+		a.fields = known.fields
+		a.sharedName = true
 		return
 	}
 	a.name = cache.get(name)

@@ -165,7 +165,8 @@ func isVague(name string) bool {
 // a cancellation. Otherwise the message counts only if the type is vague, because a provider's own
 // error can quote a cancellation on the provider's side.
 func causeOf(name string, attrs attributes) cause {
-	byType, byMessage := causeOfType(name), cause(attrs.text(causeAttribute))
+	byType := causeOfType(name)
+	byMessage := cause(attrs.text(causeAttribute))
 	if byType == "" && isVague(name) || byType != interrupted && byMessage == timedOut {
 		return byMessage
 	}

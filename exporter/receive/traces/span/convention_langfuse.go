@@ -104,7 +104,8 @@ func langfuseUsage(details string, found *attributes) {
 }
 
 func langfuseCost(details string, found *attributes) {
-	numbers, sum := numbersIn(details), 0.0
+	numbers := numbersIn(details)
+	sum := 0.0
 	for name, n := range numbers {
 		if strings.Contains(strings.ToLower(name), "total") && n > 0 {
 			found.add("langfuse.cost", n)

@@ -27,8 +27,10 @@ func logfireVote(attrs attributes) []Evaluation {
 	}
 	e := Evaluation{name: TruncateName(name), byUser: true}
 	e.readRange(attrs, evaluationPrefix) // from the argument "extra" of record_feedback
-	if e.value, e.hasValue = attrs.number(name); !e.hasValue {
-		if e.label = TruncateName(a.text); a.kind == isBool {
+	e.value, e.hasValue = attrs.number(name)
+	if !e.hasValue {
+		e.label = TruncateName(a.text)
+		if a.kind == isBool {
 			e.setBoolean(a.integer == 1)
 		}
 	}

@@ -24,7 +24,8 @@ func (s *Span) IsVoiceTurn() bool {
 // Latency returns how long the user waited for the first word of the reply, if the span reports it.
 func (s *Span) Latency() (seconds float64, ok bool) {
 	for _, name := range []string{"lk.e2e_latency", "turn.user_bot_latency_seconds"} {
-		if seconds, ok = s.attrs.number(name); ok && seconds >= 0 {
+		seconds, ok = s.attrs.number(name)
+		if ok && seconds >= 0 {
 			return seconds, true
 		}
 	}

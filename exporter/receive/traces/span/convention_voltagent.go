@@ -66,7 +66,8 @@ func detectVoltAgent(s *Step) {
 	switch {
 	case s.attrs.flag(voltAgentRun):
 		s.activity = agentRun(event.KindAgent)
-		s.defaultName, s.outsideTotals = strings.TrimPrefix(s.name, "subagent:"), true
+		s.defaultName = strings.TrimPrefix(s.name, "subagent:")
+		s.outsideTotals = true
 	case s.kind != event.LLMCalled:
 	case s.errorName != "" || s.controlFlow || s.attrs.flag(voltAgentTitle):
 		s.outsideTotals = true

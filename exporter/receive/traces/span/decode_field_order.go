@@ -39,7 +39,9 @@ type heldRecord struct {
 }
 
 func (q *recordQueue) startResource() {
-	q.from, q.hasService, q.overflow = newResource(nil), false, false
+	q.from = newResource(nil)
+	q.hasService = false
+	q.overflow = false
 }
 func (q *recordQueue) startScope() { q.scope = new(string) }
 
@@ -69,7 +71,8 @@ func (q *recordQueue) mustWait() bool {
 func (q *recordQueue) reserve(size uint64) (ok bool, err error) {
 	needed := int64(min(size, maxHeldBytes)) + heldRecordOverhead
 	q.size += needed
-	if q.overflow = q.total.Add(needed) > maxHeldBytes && q.size > minHeldBytes; q.overflow {
+	q.overflow = q.total.Add(needed) > maxHeldBytes && q.size > minHeldBytes
+	if q.overflow {
 		return false, q.flush()
 	}
 	return true, nil
@@ -116,6 +119,7 @@ func (q *recordQueue) flush() error {
 func (q *recordQueue) discard() {
 	if q.size > 0 {
 		q.total.Add(-q.size)
-		q.held, q.size = nil, 0
+		q.held = nil
+		q.size = 0
 	}
 }

@@ -48,7 +48,8 @@ func (d *Decoder) eachInJSON(in io.Reader, names listKeys, each func(record json
 	defer q.discard()
 	for {
 		texts.recordBytes = math.MinInt
-		depth, kind := reader.StackDepth(), reader.PeekKind()
+		depth := reader.StackDepth()
+		kind := reader.PeekKind()
 		if depth%2 == 0 || kind == '}' { // inside a list, at the end of an object, or at the top level
 			switch {
 			case depth == 2*len(names) && kind == '{':
@@ -80,7 +81,8 @@ func (d *Decoder) eachInJSON(in io.Reader, names listKeys, each func(record json
 		if err != nil {
 			return err
 		}
-		level, name := depth/2, t.String()
+		level := depth / 2
+		name := t.String()
 		switch kind := reader.PeekKind(); {
 		case sameName(name, names[level]):
 			if kind == '[' {
@@ -158,7 +160,10 @@ func unmarshal(v jsontext.Value, m proto.Message) error {
 func (d *Decoder) spanOf(s *trace.Span, scope string, from *Resource, encode func(dst, id []byte) []byte) *Span {
 	in := from.newSpan(scope)
 	in.id, in.parent, in.name = idOf(s.TraceId, s.SpanId, encode), idOf(s.TraceId, s.ParentSpanId, encode), s.Name
-	in.spanKind, in.remote, in.start, in.end = s.Kind, s.Flags&isRemote != 0, s.StartTimeUnixNano, s.EndTimeUnixNano
+	in.spanKind = s.Kind
+	in.remote = s.Flags&isRemote != 0
+	in.start = s.StartTimeUnixNano
+	in.end = s.EndTimeUnixNano
 	selector := d.forSpan(in, nil)
 	in.status, in.attrs = s.Status.GetCode(), selector.selectFrom(s.Attributes)
 	in.noteTraceState(s.TraceState)
@@ -188,18 +193,24 @@ func (sel *attributeSelector) selectFrom(list []*common.KeyValue) attributes {
 		}
 		switch v := from.GetValue().GetValue().(type) { // maps and byte strings are not used
 		case *common.AnyValue_StringValue:
-			a.text, a.kind = strings.ToValidUTF8(v.StringValue, "\uFFFD"), isText
+			a.text = strings.ToValidUTF8(v.StringValue, "\uFFFD")
+			a.kind = isText
 		case *common.AnyValue_IntValue:
-			a.integer, a.kind = v.IntValue, isInteger
+			a.integer = v.IntValue
+			a.kind = isInteger
 		case *common.AnyValue_DoubleValue:
-			a.number, a.kind = v.DoubleValue, isNumber
+			a.number = v.DoubleValue
+			a.kind = isNumber
 		case *common.AnyValue_BoolValue:
-			if a.kind = isBool; v.BoolValue {
+			a.kind = isBool
+			if v.BoolValue {
 				a.integer = 1
 			}
 		case *common.AnyValue_ArrayValue:
 			if values := v.ArrayValue.GetValues(); len(values) > 0 {
-				a.text, a.kind, a.isList = strings.ToValidUTF8(values[0].GetStringValue(), "\uFFFD"), isText, true
+				a.text = strings.ToValidUTF8(values[0].GetStringValue(), "\uFFFD")
+				a.kind = isText
+				a.isList = true
 			}
 		}
 		sel.add(a, use)

@@ -121,7 +121,8 @@ func ScoreDeletion(id string, at time.Time) *Span {
 
 func newScoreSpan(scope, id, contents string, at time.Time) *Span {
 	s := newResource(nil).newSpan(scope)
-	s.id, s.name = hexHash(id, 16)+"/"+hexHash(contents, 8), evaluationEvent
+	s.id = hexHash(id, 16) + "/" + hexHash(contents, 8)
+	s.name = evaluationEvent
 	s.end = uint64(max(0, at.UnixNano()))
 	return s
 }
@@ -159,8 +160,12 @@ func (in *langfuseScore) evaluation() (Evaluation, error) {
 	case nil:
 		return e, in.invalid(event.MissingField, "has no value")
 	case float64:
-		if e.value, e.hasValue = v, true; in.DataType == "BOOLEAN" {
-			e.minimum, e.maximum, e.hasRange = 0, 1, true
+		e.value = v
+		e.hasValue = true
+		if in.DataType == "BOOLEAN" {
+			e.minimum = 0
+			e.maximum = 1
+			e.hasRange = true
 		}
 	case bool:
 		e.setBoolean(v)
@@ -198,7 +203,8 @@ func (e *Evaluation) convertCategory() bool {
 	label := e.label
 	e.label = ""
 	if number, err := strconv.ParseInt(label, 10, 8); err == nil {
-		e.value, e.hasValue = float64(number), true
+		e.value = float64(number)
+		e.hasValue = true
 	} else if thumbs := ratingOfLabel(label); thumbs != event.Unrated {
 		e.setBoolean(thumbs == event.Positive)
 	}

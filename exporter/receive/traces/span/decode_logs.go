@@ -28,7 +28,9 @@ func (d *Decoder) Evaluations(in io.Reader, isJSON bool, each func(*Span) error)
 			return nil
 		}
 		s := from.newSpan(scope)
-		s.name, s.attrs, s.end = evaluationEvent, attrs, cmp.Or(r.TimeUnixNano, r.ObservedTimeUnixNano)
+		s.name = evaluationEvent
+		s.attrs = attrs
+		s.end = cmp.Or(r.TimeUnixNano, r.ObservedTimeUnixNano)
 		s.parent = idOf(r.TraceId, r.SpanId, encode)
 		same := contentHash(s)
 		of := string(encode(nil, r.TraceId))

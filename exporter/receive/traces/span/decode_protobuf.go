@@ -91,7 +91,8 @@ func (w *protoReader) scopeEntry(q *recordQueue, record func()) {
 // holdRecord moves the current record to the queue, and reports whether the queue had room for it.
 func (w *protoReader) holdRecord(q *recordQueue) bool {
 	ok, err := q.reserve(w.peekSize())
-	if w.fail(err); ok {
+	w.fail(err)
+	if ok {
 		q.hold(w.copyField())
 	}
 	return ok
@@ -101,12 +102,15 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 	s := from.newSpan(scope)
 	selector := w.decoder.forSpan(s, w.attrs[:0])
 	var storage [3][16]byte // IDs must be copied because the buffer is reused
-	traceID, spanID, parentID := storage[0][:0], storage[1][:0], storage[2][:0]
+	traceID := storage[0][:0]
+	spanID := storage[1][:0]
+	parentID := storage[2][:0]
 	var traceState, statusMessage string
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
-			if traceID = append(traceID[:0], w.raw()...); !w.packed && isMetricName(traceID) {
+			traceID = append(traceID[:0], w.raw()...)
+			if !w.packed && isMetricName(traceID) {
 				w.fail(errWrongSignal)
 			}
 		case 2:
@@ -138,7 +142,8 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 					w.attribute(&ofEvent)
 				}
 			})
-			if e.attrs = ofEvent.finish(); w.packed {
+			e.attrs = ofEvent.finish()
+			if w.packed {
 				s.events = append(s.events, e)
 			} else {
 				s.addEvent(e)
@@ -194,7 +199,8 @@ func isMetricName(id []byte) bool {
 
 // logRecord decodes an OTLP LogRecord. It returns the record's attributes separately.
 func (w *protoReader) logRecord() (*logs.LogRecord, attributes) {
-	r, selector := &logs.LogRecord{}, attributeSelector{Decoder: w.decoder}
+	r := &logs.LogRecord{}
+	selector := attributeSelector{Decoder: w.decoder}
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
@@ -237,17 +243,23 @@ func (w *protoReader) value(a *attribute) {
 	w.message(func(n protowire.Number) {
 		switch n {
 		case 1:
-			a.text, a.kind = w.attributeText(), isText
+			a.text = w.attributeText()
+			a.kind = isText
 		case 2:
-			a.integer, a.kind = int64(min(w.varint(), 1)), isBool
+			a.integer = int64(min(w.varint(), 1))
+			a.kind = isBool
 		case 3:
-			a.integer, a.kind = int64(w.varint()), isInteger
+			a.integer = int64(w.varint())
+			a.kind = isInteger
 		case 4:
-			a.number, a.kind = math.Float64frombits(w.fixed64()), isNumber
+			a.number = math.Float64frombits(w.fixed64())
+			a.kind = isNumber
 		case 5:
 			w.message(func(n protowire.Number) {
 				if n == 1 && !a.isList {
-					a.text, a.kind, a.isList = w.stringValue(), isText, true
+					a.text = w.stringValue()
+					a.kind = isText
+					a.isList = true
 				}
 			})
 		}

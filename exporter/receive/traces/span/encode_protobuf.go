@@ -39,7 +39,8 @@ func PackUpTo(spans []*Span, limit int) (packed []byte, n int) {
 			b, scopeAt = openList(b, 2)
 			b = nested(b, 1, func(b []byte) []byte { return text(b, 1, s.scope) })
 		}
-		if b = nested(b, 2, m.minimize(s).pack); len(b) > limit && i > 0 {
+		b = nested(b, 2, m.minimize(s).pack)
+		if len(b) > limit && i > 0 {
 			return b[:before], i
 		}
 		extendList(b, resourceAt)

@@ -98,7 +98,8 @@ func evaluations(attrs attributes) (found []Evaluation) {
 		e := Evaluation{name: TruncateName(attrs.text(key)), label: TruncateName(cmp.Or(attrs.text(of+".score.label"), attrs.text(of+".label")))}
 		e.byUser = strings.EqualFold(attrs.text(of+".annotator_kind"), humanAnnotator) ||
 			separators.Replace(strings.ToLower(e.name)) == "userfeedback"
-		if e.value, e.hasValue = attrs.number(of + ".score.value"); !e.hasValue {
+		e.value, e.hasValue = attrs.number(of + ".score.value")
+		if !e.hasValue {
 			e.value, e.hasValue = attrs.number(of + ".score")
 		}
 		e.readRange(attrs, of)
@@ -139,7 +140,11 @@ func (e *Evaluation) readRange(attrs attributes, prefix string) {
 
 // setBoolean sets a score that is true or false, and therefore has a known range.
 func (e *Evaluation) setBoolean(value bool) {
-	e.value, e.hasValue, e.minimum, e.maximum, e.hasRange = 0, true, 0, 1, true
+	e.value = 0
+	e.hasValue = true
+	e.minimum = 0
+	e.maximum = 1
+	e.hasRange = true
 	if value {
 		e.value = 1
 	}

@@ -12,7 +12,8 @@ import (
 // usable score, the label decides.
 func (e *Evaluation) Rating() (thumbs event.Rating, score, scale int) {
 	least, most := e.scoreRange()
-	steps, scored := most-least, e.hasScore()
+	steps := most - least
+	scored := e.hasScore()
 	switch {
 	case e.withdrawn:
 		return event.Withdrawn, 0, 0

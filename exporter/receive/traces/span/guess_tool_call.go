@@ -15,7 +15,8 @@ var toolCallWords = []string{"tool", "tools", "toolcall", "function", "mcp", "ca
 // namedTool returns the tool that the span names, and the attribute that names it. It skips the
 // attributes that hold a tool's name only on tool spans, such as LangSmith's name of a run.
 func (s *Span) namedTool() (name, attribute string) {
-	if name, attribute = s.attrs.source(Tool); strings.Contains(attribute, "tool") {
+	name, attribute = s.attrs.source(Tool)
+	if strings.Contains(attribute, "tool") {
 		return name, attribute
 	}
 	return "", ""
@@ -29,7 +30,8 @@ func (s *Step) isNamedAfterTool() bool {
 	if name == "" || at < 0 {
 		return false
 	}
-	before, after := s.name[:at], s.name[at+len(name):]
+	before := s.name[:at]
+	after := s.name[at+len(name):]
 	if namespace, rest, _ := strings.Cut(before, "."); rest != "" && !strings.Contains(namespace, " ") {
 		before = rest
 	}
@@ -50,13 +52,16 @@ func (s *Step) UnrecognizedToolAttribute() string {
 // ToolWords splits a name into lower-case words. For each word, it also reports whether the word
 // follows the separator of a namespace, such as "." or "__".
 func ToolWords(name string) (words []string, qualified []bool) {
-	begin, end, previous := -1, 0, ' '
+	begin := -1
+	end := 0
+	previous := ' '
 	endWord := func(at int) {
 		if begin >= 0 {
 			separator := name[end:begin]
 			words = append(words, strings.ToLower(name[begin:at]))
 			qualified = append(qualified, strings.ContainsAny(separator, ".:/-") || strings.Contains(separator, "__"))
-			begin, end = -1, at
+			begin = -1
+			end = at
 		}
 	}
 	for i, r := range name {
@@ -65,7 +70,8 @@ func ToolWords(name string) (words []string, qualified []bool) {
 		if !inWord || unicode.IsUpper(r) && (!unicode.IsUpper(previous) || unicode.IsLower(next)) {
 			endWord(i)
 		}
-		if previous = r; inWord && begin < 0 {
+		previous = r
+		if inWord && begin < 0 {
 			begin = i
 		}
 	}

@@ -132,7 +132,8 @@ func (s *messageScanner) object(isRequest bool) {
 	var name string
 	var isFunction bool
 	// Parts that precede this object are siblings of it, such as earlier tool requests.
-	earlierRequests, earlierResult := len(s.requests), s.hasResult
+	earlierRequests := len(s.requests)
+	earlierResult := s.hasResult
 	for !s.failed && s.PeekKind() != '}' {
 		key := s.text()
 		isToolName := string(key) == "toolName"
@@ -149,7 +150,8 @@ func (s *messageScanner) object(isRequest bool) {
 			}
 		case kind == holdsName:
 			// Vercel's list of tool requests has objects without a type, directly in the outermost array.
-			name, isRequest = string(s.text()), isRequest || isToolName && s.StackDepth() == 2
+			name = string(s.text())
+			isRequest = isRequest || isToolName && s.StackDepth() == 2
 		case kind == holdsMessages, kind == holdsToolRequests, kind == holdsAllMessages && s.StackDepth() == 1:
 			s.value(kind == holdsToolRequests)
 		case kind == holdsFunction && (isRequest || isFunction):
@@ -161,13 +163,15 @@ func (s *messageScanner) object(isRequest bool) {
 	}
 	switch {
 	case isRequest && earlierResult: // the next step of a tool loop
-		s.requests, s.hasResult = appendToolName(nil, name), false
+		s.requests = appendToolName(nil, name)
+		s.hasResult = false
 	case isRequest:
 		s.requests = appendToolName(s.requests, name)
 	case author != "":
 		// OpenAI's Responses API lists tool requests and results beside the messages. They belong
 		// to an earlier step, not to this message.
-		s.requests, s.hasResult = s.requests[min(earlierRequests, len(s.requests)):], s.hasResult && !earlierResult
+		s.requests = s.requests[min(earlierRequests, len(s.requests)):]
+		s.hasResult = s.hasResult && !earlierResult
 		s.endMessage(author)
 	}
 }
@@ -187,7 +191,9 @@ func (s *messageScanner) endMessage(author Role) {
 	for _, name := range s.requests {
 		s.list.tools = appendToolName(s.list.tools, name)
 	}
-	s.list.lastRole, s.requests, s.hasResult = author, nil, false
+	s.list.lastRole = author
+	s.requests = nil
+	s.hasResult = false
 }
 
 // endLooseParts adds the tool requests and results that follow the last message.

@@ -147,7 +147,8 @@ func (m *messageSummary) add(part messagePart, index int, text string) {
 			m.flatInput.userMessages++
 		}
 		if index >= m.flatIndex {
-			m.flatIndex, m.flatInput.lastRole = index, roles[text]
+			m.flatIndex = index
+			m.flatInput.lastRole = roles[text]
 		}
 	case answeredCall:
 		if text != "" {
@@ -185,7 +186,8 @@ func recordsResponse(name []byte) bool {
 }
 
 func appendToolName(names []string, name string) []string {
-	if name = TruncateName(strings.ReplaceAll(name, "\n", " ")); name == "" || len(names) == maxToolNames {
+	name = TruncateName(strings.ReplaceAll(name, "\n", " "))
+	if name == "" || len(names) == maxToolNames {
 		return names
 	}
 	return append(names, name)
@@ -193,11 +195,14 @@ func appendToolName(names []string, name string) []string {
 
 // appendTo stores the summary in a span's attributes.
 func (m *messageSummary) appendTo(attrs *attributes) {
-	input, requests := m.input, m.output.tools
+	input := m.input
+	requests := m.output.tools
 	if input.lastRole == "" {
 		// Anthropic sends tool results with the role "user".
-		if input = m.flatInput; input.lastRole == RoleUser && m.flatIndex > 0 && m.flatIndex == m.flatResultIndex {
-			input.lastRole, input.userMessages = RoleTool, input.userMessages-1
+		input = m.flatInput
+		if input.lastRole == RoleUser && m.flatIndex > 0 && m.flatIndex == m.flatResultIndex {
+			input.lastRole = RoleTool
+			input.userMessages--
 		}
 	}
 	if requests == nil {

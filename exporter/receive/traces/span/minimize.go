@@ -24,7 +24,9 @@ type minimizer struct {
 
 // minimize returns a copy of s that produces the same events. The copy is valid until the next call.
 func (m *minimizer) minimize(s *Span) *Span {
-	m.span, m.attrs, m.events = *s, m.attrs[:0], m.events[:0]
+	m.span = *s
+	m.attrs = m.attrs[:0]
+	m.events = m.events[:0]
 	m.filter(s.attrs, s.usesAttribute)
 	if digest := s.NameDigest(); digest != 0 && s.attrs.get(nameDigestAttribute) == nil {
 		m.attrs = append(m.attrs, attribute{name: nameDigestAttribute, integer: int64(digest), kind: isInteger})
@@ -37,13 +39,15 @@ func (m *minimizer) minimize(s *Span) *Span {
 		case slices.Contains(eventNames, e.name):
 			e.attrs = m.filter(e.attrs, e.usesAttribute)
 		default:
-			if e.name, e.attrs = "", m.filter(e.attrs, e.usesAttribute); len(e.attrs) == 0 {
+			e.name, e.attrs = "", m.filter(e.attrs, e.usesAttribute)
+			if len(e.attrs) == 0 {
 				continue
 			}
 		}
 		m.events = append(m.events, e)
 	}
-	if m.span.events = m.events; !m.usesName(s) {
+	m.span.events = m.events
+	if !m.usesName(s) {
 		m.span.name = ""
 	}
 	return &m.span
@@ -81,7 +85,8 @@ func (m *minimizer) classify(s *Span, name string) classification {
 	attrs := m.trial.attrs[:0]
 	attrs = append(attrs, s.attrs...) // a copy, because recognize modifies the span
 	m.trial = *s
-	m.trial.name, m.trial.attrs = name, attrs
+	m.trial.name = name
+	m.trial.attrs = attrs
 	m.step.recognize(&m.trial, Path{})
 	c := classification{m.step.activity, m.step.dedupKey, len(m.trial.attrs)}
 	c.defaultName, c.spanNamed = "", false // these matter only if they change dedupKey

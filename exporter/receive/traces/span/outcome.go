@@ -36,8 +36,10 @@ func (s *Step) readOutcome() {
 		if class == "" && e.name != exceptionEvent {
 			continue
 		}
-		if lastType, lastCause = class, causeOf(class, e.attrs); !lastCause.isControlFlow() {
-			s.exception, s.raised = cmp.Or(s.exception, class), s.raised || e.name == exceptionEvent
+		lastType, lastCause = class, causeOf(class, e.attrs)
+		if !lastCause.isControlFlow() {
+			s.exception = cmp.Or(s.exception, class)
+			s.raised = s.raised || e.name == exceptionEvent
 		}
 	}
 	s.errorName = TruncateName(s.Text(ErrorType))

@@ -52,8 +52,10 @@ func (w *protoReader) fields(each func(protowire.Number)) {
 		if w.err != nil {
 			return
 		}
-		w.kind, w.unread = kind, true
-		if each(n); w.unread {
+		w.kind = kind
+		w.unread = true
+		each(n)
+		if w.unread {
 			w.skip()
 		}
 	}
@@ -61,10 +63,12 @@ func (w *protoReader) fields(each func(protowire.Number)) {
 
 // message decodes a nested message by passing the number of every field to the callback.
 func (w *protoReader) message(each func(protowire.Number)) {
-	size, outer := w.size(), w.end
+	size := w.size()
+	outer := w.end
 	w.end = w.position() + size
 	w.fields(each)
-	w.end, w.unread = outer, false
+	w.end = outer
+	w.unread = false
 }
 
 func (w *protoReader) skip() {
@@ -136,7 +140,8 @@ func (w *protoReader) take(size uint64) []byte {
 		return nil
 	}
 	b := w.buffer[w.at : w.at+short]
-	if w.at += short; size > maxText {
+	w.at += short
+	if size > maxText {
 		b = bytes.Clone(b) // copy first, because skipping the rest of the field overwrites the buffer
 		w.discard(size - maxText)
 	}
@@ -206,7 +211,8 @@ func (w *protoReader) copyField() []byte {
 // begin starts reading the value of the current field. An unexpected wire type means that the
 // request was sent to the wrong endpoint, for example metrics to /v1/traces.
 func (w *protoReader) begin(kind protowire.Type) {
-	if w.unread = false; w.kind != kind {
+	w.unread = false
+	if w.kind != kind {
 		w.fail(errWrongSignal)
 	}
 }
@@ -255,11 +261,13 @@ func (w *protoReader) fill(n int) bool {
 		return true
 	}
 	w.skipped += uint64(w.at)
-	w.full, w.at = copy(w.buffer[:], w.buffer[w.at:w.full]), 0
+	w.full = copy(w.buffer[:], w.buffer[w.at:w.full])
+	w.at = 0
 	for idle := 0; w.full < n; {
 		some, err := w.in.Read(w.buffer[w.full:])
 		w.full += some
-		if idle++; some > 0 {
+		idle++
+		if some > 0 {
 			idle = 0
 		}
 		switch {

@@ -83,7 +83,8 @@ func (s *Step) recognize(span *Span, path Path) {
 	if span.scope == logfireFeedback {
 		s.evaluations = logfireVote(span.attrs)
 	}
-	if s.evaluationOnly = len(s.evaluations) > 0; s.evaluationOnly {
+	s.evaluationOnly = len(s.evaluations) > 0
+	if s.evaluationOnly {
 		s.evaluations = withoutFailures(s.evaluations, span.attrs.get(errorTypeAttribute) != nil || span.status == trace.Status_STATUS_CODE_ERROR)
 	}
 	for _, e := range span.events {
@@ -113,7 +114,8 @@ func (s *Step) recognize(span *Span, path Path) {
 		if value == "" {
 			continue
 		}
-		if s.activity = c.activities[value]; !s.known {
+		s.activity = c.activities[value]
+		if !s.known {
 			continue
 		}
 		if c.refine != nil {

@@ -40,7 +40,8 @@ func splitRequests(saved []byte) (requests []savedRequest, err error) {
 	}
 	for len(saved) >= 4 {
 		size := min(uint64(binary.BigEndian.Uint32(saved)), uint64(len(saved)-4))
-		requests, saved = append(requests, savedRequest{body: saved[4 : 4+size]}), saved[4+size:]
+		requests = append(requests, savedRequest{body: saved[4 : 4+size]})
+		saved = saved[4+size:]
 	}
 	return requests, nil
 }
@@ -66,7 +67,8 @@ func splitJSONRequests(saved []byte) (requests []savedRequest, err error) {
 		case body != nil && !isOtherSignal(firstKey(body)):
 			end := int(d.InputOffset())
 			begin := end - len(body)
-			line, counted = line+bytes.Count(saved[counted:begin], []byte("\n")), begin
+			line += bytes.Count(saved[counted:begin], []byte("\n"))
+			counted = begin
 			requests = append(requests, savedRequest{saved[begin:end], line})
 		}
 	}
@@ -77,7 +79,8 @@ func describeSyntaxError(saved []byte, err error) error {
 	saved = bytes.TrimRight(saved, " \t\r\n")
 	offset := len(saved)
 	if syntax := (*jsontext.SyntacticError)(nil); errors.As(err, &syntax) && !errors.Is(err, io.ErrUnexpectedEOF) {
-		offset, err = min(offset, int(syntax.ByteOffset)), syntax.Err
+		offset = min(offset, int(syntax.ByteOffset))
+		err = syntax.Err
 	}
 	line := 1 + bytes.Count(saved[:offset], []byte("\n"))
 	if offset == len(saved) {

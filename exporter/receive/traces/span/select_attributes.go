@@ -52,10 +52,15 @@ func (sel *attributeSelector) selectName(a *attribute, name []byte) (use attribu
 	use.findIDs = sel.span != nil && (string(name) == "metadata" || sel.readsMessages && mayHoldIDs(name))
 	switch known := keptAttributes[string(name)]; {
 	case known != nil:
-		a.name, a.fields, a.sharedName = known.name, known.fields, true
-		use.keep, use.unpack = true, known.unpack
+		a.name = known.name
+		a.fields = known.fields
+		a.sharedName = true
+		use.keep = true
+		use.unpack = known.unpack
 	case sel.anyName || isEvaluationAttribute(name):
-		a.name, a.fields, a.sharedName = strings.ToValidUTF8(string(name), "\uFFFD"), 0, false
+		a.name = strings.ToValidUTF8(string(name), "\uFFFD")
+		a.fields = 0
+		a.sharedName = false
 		use.keep = true
 	case use.findIDs:
 		a.name = string(name)

@@ -21,7 +21,8 @@ func (s *Span) Size() int64 {
 func (attrs attributes) size() int {
 	n := allocated(cap(attrs) * int(unsafe.Sizeof(attribute{})))
 	for i := range attrs {
-		if n += allocated(len(attrs[i].text)); !attrs[i].sharedName {
+		n += allocated(len(attrs[i].text))
+		if !attrs[i].sharedName {
 			n += allocated(len(attrs[i].name))
 		}
 	}

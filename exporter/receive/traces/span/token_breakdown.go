@@ -37,7 +37,8 @@ type subtotal struct {
 }
 
 func (s *subtotal) add(n float64, isPart bool) {
-	if s.known = true; isPart {
+	s.known = true
+	if isPart {
 		s.parts += n
 	} else {
 		s.whole = max(s.whole, n)
@@ -66,7 +67,8 @@ func (b *breakdown) add(key string, n float64) {
 	has := func(words ...string) bool {
 		return slices.ContainsFunc(words, func(word string) bool { return strings.Contains(name, word) })
 	}
-	isReasoning, isPart := has("reason", "thought", "thinking"), has("ephemeral", "modality", "audio", "text", "image", "video")
+	isReasoning := has("reason", "thought", "thinking")
+	isPart := has("ephemeral", "modality", "audio", "text", "image", "video")
 	isOutput := isReasoning || has("output", "completion", "candidates", "prediction")
 	d := &b.input
 	if isOutput {
@@ -80,7 +82,8 @@ func (b *breakdown) add(key string, n float64) {
 		b.total = max(b.total, n)
 		return
 	case slices.Contains([]string{"input", "prompt", "output", "completion", "candidates"}, name):
-		d.base, b.openAIStyle = max(d.base, n), b.openAIStyle || name == "prompt"
+		d.base = max(d.base, n)
+		b.openAIStyle = b.openAIStyle || name == "prompt"
 	case has("ephemeral") || has("cache") && has("creat", "write"):
 		b.cacheWrite.add(n, isPart)
 		b.openAIStyle = b.openAIStyle || n > 0 && !strings.HasPrefix(name, "cache")
@@ -124,8 +127,10 @@ func (d direction) readings(detail float64) []float64 {
 // reported total allows. Only cached tokens that the total evidently excludes can exceed it.
 func (b *breakdown) sums() (in, out float64) {
 	cached := b.cacheRead.value() + b.cacheWrite.value()
-	ins, outs := b.input.readings(cached), b.output.readings(b.reasoning.value())
-	in, out = ins[0], outs[0]
+	ins := b.input.readings(cached)
+	outs := b.output.readings(b.reasoning.value())
+	in = ins[0]
+	out = outs[0]
 	switch {
 	case b.total == 0:
 		return in, out

@@ -78,7 +78,8 @@ func (s *Span) noteUnreadMembers(attribute, object string) {
 		if err != nil {
 			return
 		}
-		if s.noteUnreadID(prefix, name[1:len(name)-1]); d.SkipValue() != nil {
+		s.noteUnreadID(prefix, name[1:len(name)-1])
+		if d.SkipValue() != nil {
 			return
 		}
 	}

@@ -99,7 +99,8 @@ func (c *Assembler) NextDeadline() (at int64, ok bool) {
 	}
 	at, ok = c.votes.deadline()
 	if len(c.deferred) > 0 && (!ok || c.deferred[0].due < at) {
-		at, ok = c.deferred[0].due, true
+		at = c.deferred[0].due
+		ok = true
 	}
 	if len(c.deadlines) > 0 && (!ok || c.deadlines[0].due < at) {
 		return c.deadlines[0].due, true
@@ -116,7 +117,8 @@ func (c *Assembler) Complete(at int64, isHandoverTool func(tool string) bool) *C
 	w := &Completed{}
 	roots := c.dueRoots(c.now)
 	if len(roots) == 0 && c.OverLimit() {
-		roots, w.Early = c.takeEarly(&w.Evicted), true
+		roots = c.takeEarly(&w.Evicted)
+		w.Early = true
 	}
 	slices.SortFunc(roots, func(a, b *node) int { return cmp.Or(cmp.Compare(a.Start(), b.Start()), cmp.Compare(a.ID(), b.ID())) })
 	var done []*node

@@ -12,7 +12,8 @@ const clockMargin = time.Minute
 // The turns of one bot are shifted by the same amount, which preserves their order. Event IDs do
 // not change, so it is harmless if two receivers shift a turn differently.
 func (w *Completed) CorrectClocks(now time.Time, maxPast, maxFuture time.Duration) {
-	earliest, latest := now.Add(-maxPast+min(clockMargin, maxPast/2)).UnixNano(), now.Add(maxFuture).UnixNano()
+	earliest := now.Add(-maxPast + min(clockMargin, maxPast/2)).UnixNano()
+	latest := now.Add(maxFuture).UnixNano()
 	type group struct {
 		bot   string
 		ahead bool

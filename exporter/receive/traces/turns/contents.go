@@ -57,7 +57,8 @@ func (n *node) survey() {
 		in.history, in.streamed = max(in.history, n.UserMessages()), in.streamed || n.Text(span.FirstChunk)+n.Text(span.FirstChunkMillis) != ""
 		// Of two nested spans for the same call, prefer the span that describes the messages.
 		if in.firstCall == nil || n.LastRole() != "" {
-			in.firstCall, in.lastCall = n, n
+			in.firstCall = n
+			in.lastCall = n
 		}
 	}
 	in.reply = n.replySpan()
@@ -73,7 +74,8 @@ func (n *node) waitingSince() uint64 {
 
 // addNames records the conversation IDs of a child span.
 func (in *contents) addNames(child *node) {
-	named, mixed := child.contents.named, child.contents.mixed
+	named := child.contents.named
+	mixed := child.contents.mixed
 	if child.chat.id != "" {
 		named, mixed = child, child.Kind() != event.LLMCalled && child.Kind() != event.ToolCalled
 	}
@@ -85,7 +87,8 @@ func (in *contents) addNames(child *node) {
 
 // addWork records the calls within a child span, which starts after the children added so far.
 func (in *contents) addWork(next *contents) {
-	in.hasProperID, in.hasLLMWork = in.hasProperID || next.hasProperID, in.hasLLMWork || next.hasLLMWork
+	in.hasProperID = in.hasProperID || next.hasProperID
+	in.hasLLMWork = in.hasLLMWork || next.hasLLMWork
 	if next.end == 0 {
 		return
 	}
@@ -99,9 +102,14 @@ func (in *contents) addWork(next *contents) {
 			in.newMessages++
 		}
 	}
-	in.firstCall, in.lastCall = cmp.Or(in.firstCall, next.firstCall), cmp.Or(next.lastCall, in.lastCall)
-	in.end, in.history, in.newMessages = max(in.end, next.end), max(in.history, next.history), in.newMessages+next.newMessages
-	in.hasTools, in.streamed, in.paused = in.hasTools || next.hasTools, in.streamed || next.streamed, in.paused || next.paused
+	in.firstCall = cmp.Or(in.firstCall, next.firstCall)
+	in.lastCall = cmp.Or(next.lastCall, in.lastCall)
+	in.end = max(in.end, next.end)
+	in.history = max(in.history, next.history)
+	in.newMessages += next.newMessages
+	in.hasTools = in.hasTools || next.hasTools
+	in.streamed = in.streamed || next.streamed
+	in.paused = in.paused || next.paused
 }
 
 // replyRank says how likely a span is to have produced the reply rather than, for example, a title.
@@ -112,14 +120,16 @@ type replyRank [4]int32
 func (n *node) replyRank() (rank replyRank) {
 	in := n.contents
 	if in.hasLLMWork {
-		if rank[0] = 2; n.IsChatCall() {
+		rank[0] = 2
+		if n.IsChatCall() {
 			rank[0] = 1
 		}
 	}
 	if in.hasTools || in.lastCall != nil && in.lastCall.WantsTool() {
 		rank[1] = 1
 	}
-	if rank[2] = int32(in.history); in.streamed {
+	rank[2] = int32(in.history)
+	if in.streamed {
 		rank[3] = 1
 	}
 	return rank

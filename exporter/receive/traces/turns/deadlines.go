@@ -92,7 +92,8 @@ func (h deadlineHeap) Swap(i, j int) {
 
 func (h *deadlineHeap) Push(x any) {
 	n, _ := x.(*node)
-	n.scheduled, n.heapIndex = true, int32(len(*h))
+	n.scheduled = true
+	n.heapIndex = int32(len(*h))
 	*h = append(*h, n)
 }
 

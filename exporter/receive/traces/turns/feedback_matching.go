@@ -54,7 +54,9 @@ func (c *Assembler) resolveVotes(w *Completed, roots []*node) (ready []Vote) {
 	if hasResponse || len(p.awaited) > 4*maxPendingVotes ||
 		slices.ContainsFunc(roots, func(n *node) bool { return p.awaited[n.trace.key] }) ||
 		slices.ContainsFunc(w.Exchanges, func(e *Exchange) bool { return p.awaited[keyOf(e.conversation.id)] }) {
-		added, p.list, p.awaited = append(p.list, added...), nil, nil
+		added = append(p.list, added...)
+		p.list = nil
+		p.awaited = nil
 	}
 	for _, v := range added {
 		if c.matchVote(&v) {
@@ -78,7 +80,8 @@ func (c *Assembler) matchVote(v *Vote) bool {
 		return c.matchScore(v)
 	}
 	// The response ID comes first, because a vote can be recorded during a later turn.
-	if v.Turn = c.turnOfResponse(v.Step, v.Index); v.Turn == nil {
+	v.Turn = c.turnOfResponse(v.Step, v.Index)
+	if v.Turn == nil {
 		v.Turn = c.ratedTurn(v.Step)
 	}
 	return v.Turn != nil
@@ -86,7 +89,8 @@ func (c *Assembler) matchVote(v *Vote) bool {
 
 // postpone makes a vote wait for its turn.
 func (p *pendingVotes) postpone(v Vote) {
-	if p.list = append(p.list, v); p.awaited == nil {
+	p.list = append(p.list, v)
+	if p.awaited == nil {
 		p.awaited = map[key]bool{}
 	}
 	for _, id := range v.Step.ratedSpans() {

@@ -16,7 +16,8 @@ func (c *Assembler) indexResponses(steps []*Step) (awaited bool) {
 		if s.turn == nil || s.OnlyEvaluates() {
 			continue
 		}
-		id, t := s.Text(span.ResponseID), c.traces[s.turn.trace]
+		id := s.Text(span.ResponseID)
+		t := c.traces[s.turn.trace]
 		if id == "" || t == nil {
 			continue
 		}

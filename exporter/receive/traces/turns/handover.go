@@ -33,7 +33,8 @@ func HandoverToolMatcher(tools []string) func(tool string) bool {
 	for _, name := range tools {
 		words, _ := span.ToolWords(name)
 		joined := strings.Join(words, "")
-		wordCounts[joined], longest = max(wordCounts[joined], len(words)), max(longest, len(joined))
+		wordCounts[joined] = max(wordCounts[joined], len(words))
+		longest = max(longest, len(joined))
 	}
 	return func(tool string) bool {
 		words, qualified := span.ToolWords(tool)

@@ -77,9 +77,15 @@ func (c *Assembler) release(n *node) {
 	} else if n.shared == n {
 		t.keptNodes++
 	}
-	n.Step, n.parent, n.ancestor, n.children, n.missing, n.contents = nil, nil, nil, nil, nil, nil
+	n.Step = nil
+	n.parent = nil
+	n.ancestor = nil
+	n.children = nil
+	n.missing = nil
+	n.contents = nil
 	t.spans.put(n.key, n.shared)
-	if t.waiting--; t.waiting > 0 {
+	t.waiting--
+	if t.waiting > 0 {
 		c.open.put(t)
 		return
 	}
@@ -171,7 +177,8 @@ func (c *Assembler) drop(t *traceTree) {
 	c.forgetResponses(t)
 	for _, dropped := range t.turns {
 		of := dropped.conversation
-		if c.recentTurns[of] = slices.DeleteFunc(c.recentTurns[of], func(o *Turn) bool { return o == dropped }); len(c.recentTurns[of]) == 0 {
+		c.recentTurns[of] = slices.DeleteFunc(c.recentTurns[of], func(o *Turn) bool { return o == dropped })
+		if len(c.recentTurns[of]) == 0 {
 			delete(c.recentTurns, of)
 		}
 	}

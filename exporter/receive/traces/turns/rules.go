@@ -248,7 +248,8 @@ func (c *Assembler) turnBeside(n *node) (found *Turn) {
 	best := unrelated
 	for _, t := range candidates {
 		if fit := t.fitOf(n); fit != unrelated && fit >= best {
-			found, best = t, fit
+			found = t
+			best = fit
 		}
 	}
 	return found
@@ -297,7 +298,8 @@ func (t *Turn) isContinuedBy(n *node) bool {
 	if first == nil || n.Start() < max(t.start, t.lastCallStart) || t.superseded {
 		return false
 	}
-	immediate, role := n.Start() < t.lastActivity+minUserPause, first.LastRole()
+	immediate := n.Start() < t.lastActivity+minUserPause
+	role := first.LastRole()
 	switch {
 	case !n.IsChatCall():
 		return immediate && role == span.RoleTool

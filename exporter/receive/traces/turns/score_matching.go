@@ -99,7 +99,8 @@ func (p *scoreState) deadline() (at int64, ok bool) {
 
 // takeDue removes and returns the queued scores that are due to be matched.
 func (p *scoreState) takeDue(now int64) (due []Vote) {
-	due, p.immediate = p.immediate, nil
+	due = p.immediate
+	p.immediate = nil
 	for at, ok := p.deadline(); ok && at <= now; at, ok = p.deadline() {
 		v := p.delayed[0]
 		p.delayed[0], p.delayed, v.arrivedAt = Vote{}, p.delayed[1:], now

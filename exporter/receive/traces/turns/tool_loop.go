@@ -113,7 +113,8 @@ func (d deferredAnswer) isCurrent() bool { return d.turn.awaitsToolUntil == d.du
 
 // deferAnswer makes the answer of a turn wait for the end of its tool loop.
 func (c *Assembler) deferAnswer(e *Exchange) {
-	e.Answered, e.awaitsToolUntil = false, c.now+int64(toolTimeout)
+	e.Answered = false
+	e.awaitsToolUntil = c.now + int64(toolTimeout)
 	c.deferred = append(c.deferred, deferredAnswer{e.Turn, &Step{classified: e.Step.Stub(), turn: e.Turn}, e.awaitsToolUntil})
 }
 

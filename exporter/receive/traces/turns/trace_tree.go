@@ -123,11 +123,16 @@ func (c *Assembler) insert(t *traceTree, s *Step) *node {
 	case !n.isPlaceholder():
 		return nil
 	}
-	n.Step, n.arrivedAt, n.missing, t.lastSpanAt = s, c.now, nil, c.now
+	n.Step = s
+	n.arrivedAt = c.now
+	n.missing = nil
+	t.lastSpanAt = c.now
 	n.firstArrivalAt, n.turnStep = c.now, n.Kind() == event.LLMCalled && !t.voice && n.canStartTurn()
 	for _, child := range n.children {
 		if !child.counted {
-			child.parent, child.ancestor, child.missing = n, n, nil
+			child.parent = n
+			child.ancestor = n
+			child.missing = nil
 			c.unschedule(child)
 			n.firstArrivalAt = min(n.firstArrivalAt, child.firstArrivalAt)
 			n.turnStep = n.turnStep || child.turnStep && n.Kind() != event.AgentFinished
@@ -153,7 +158,8 @@ func (c *Assembler) attach(n *node) {
 	case parent.counted:
 		n.parent = parent
 	case parent.isPlaceholder():
-		parent.children, n.missing = append(parent.children, n), parent.missing
+		parent.children = append(parent.children, n)
+		n.missing = parent.missing
 		n.missing.lastChildStart = max(n.missing.lastChildStart, n.Start())
 		n.missing.likelyTurn = n.missing.likelyTurn || n.turnStep
 		if !n.missing.longLived && (n.IsSocketMessage() || n.missing.servesSeveralUsers(n)) {

@@ -92,7 +92,8 @@ func (t *Turn) join(n *node, w *Completed) {
 		t.resume(n.Step, w)
 	}
 	if e := t.include(n); e != nil {
-		if t.end = max(t.end, n.End()); e.reply == nil || n.End() > e.reply.End() {
+		t.end = max(t.end, n.End())
+		if e.reply == nil || n.End() > e.reply.End() {
 			e.reply = n
 		}
 	}
@@ -116,7 +117,8 @@ func (t *Turn) accompany(n *node, w *Completed) {
 		return
 	}
 	t.trace, t.rank, t.signature, t.bareCall = n.trace.key, rank, n.signature(), n.IsChatCall()
-	if t.proceed(n, w); t.exchange != nil {
+	t.proceed(n, w)
+	if t.exchange != nil {
 		t.exchange.reply, t.end = n, n.End()
 	}
 }
@@ -125,12 +127,14 @@ func (t *Turn) accompany(n *node, w *Completed) {
 // if the turn's messages have already been counted. It is also nil for a voice turn, because only
 // the framework's own span determines the messages.
 func (t *Turn) include(n *node) *Exchange {
-	if t.lastActivity = max(t.lastActivity, n.End()); t.voice {
+	t.lastActivity = max(t.lastActivity, n.End())
+	if t.voice {
 		return nil
 	}
 	e := t.exchange
 	if e != nil {
-		if e.roots = append(e.roots, n); n.Start() < t.start && !e.lateAnswer {
+		e.roots = append(e.roots, n)
+		if n.Start() < t.start && !e.lateAnswer {
 			t.start, t.id = n.Start(), strings.Clone(n.ID())
 		}
 	}
@@ -140,7 +144,9 @@ func (t *Turn) include(n *node) *Exchange {
 // resume prepares the answer of a turn that was counted while it was still running, and attributes
 // it to the step s.
 func (t *Turn) resume(s *Step, w *Completed) {
-	t.awaitsParent, t.awaitsToolUntil, t.exchange = false, 0, &Exchange{Turn: t, Step: s, lateAnswer: true}
+	t.awaitsParent = false
+	t.awaitsToolUntil = 0
+	t.exchange = &Exchange{Turn: t, Step: s, lateAnswer: true}
 	w.Exchanges = append(w.Exchanges, t.exchange)
 }
 
@@ -149,7 +155,8 @@ func (n *node) awaitsParent() bool { return n.turn != nil && n.turn.awaitsParent
 
 func (e *Exchange) observeCall(n *node) {
 	if e.lastCall == nil || n.End() > e.lastCall.End() {
-		e.firstCall, e.lastCall = cmp.Or(e.firstCall, n), n
+		e.firstCall = cmp.Or(e.firstCall, n)
+		e.lastCall = n
 	}
 }
 
@@ -157,9 +164,16 @@ func (e *Exchange) observeCall(n *node) {
 func (c *Assembler) finalize(e *Exchange) {
 	defer func() {
 		e.hasAnswer = e.hasAnswer || e.Answered
-		e.Turn.exchange, e.roots, e.reply, e.firstCall, e.lastCall = nil, nil, nil, nil, nil
+		e.Turn.exchange = nil
+		e.roots = nil
+		e.reply = nil
+		e.firstCall = nil
+		e.lastCall = nil
 	}()
-	e.Asked, e.Answered, e.AskedAt, e.AnsweredAt = !e.lateAnswer, !e.lastStepFailed, e.start, e.end
+	e.Asked = !e.lateAnswer
+	e.Answered = !e.lastStepFailed
+	e.AskedAt = e.start
+	e.AnsweredAt = e.end
 	if e.reply == nil { // a late answer for a turn that ended with its last step
 		return
 	}
@@ -179,7 +193,8 @@ func (c *Assembler) finalize(e *Exchange) {
 	case e.voice:
 		e.finalizeVoice(e.reply)
 	case !e.lateAnswer && e.isRunning():
-		e.Answered, e.awaitsParent = false, true
+		e.Answered = false
+		e.awaitsParent = true
 	case e.awaitsTool():
 		c.deferAnswer(e)
 	}

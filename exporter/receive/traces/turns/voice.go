@@ -70,7 +70,8 @@ func (t *traceTree) noteCaller(s *Step) {
 		certainty = certainUser
 	}
 	if id != "" && !strings.HasSuffix(kind, "AGENT") && certainty > t.userCertainty {
-		t.user, t.userCertainty = strings.Clone(id), certainty
+		t.user = strings.Clone(id)
+		t.userCertainty = certainty
 	}
 }
 

@@ -24,10 +24,13 @@ func (c *Assembler) Waits(now int64) map[string]Wait {
 		conversation
 		scope string // two instrumentations may report one turn in two traces
 	}
-	waits, seen, sources := map[string]Wait{}, map[*traceTree]bool{}, map[source]bool{}
+	waits := map[string]Wait{}
+	seen := map[*traceTree]bool{}
+	sources := map[source]bool{}
 	budget := maxWaitSearch
 	for _, n := range c.deadlines {
-		if budget--; budget < 0 {
+		budget--
+		if budget < 0 {
 			break
 		}
 		waited := time.Duration(now - n.firstArrivalAt)
@@ -35,10 +38,13 @@ func (c *Assembler) Waits(now int64) map[string]Wait {
 			continue
 		}
 		w := waits[n.Bot()]
-		if w.Longest = max(w.Longest, waited); !seen[n.trace] {
+		w.Longest = max(w.Longest, waited)
+		if !seen[n.trace] {
 			of := source{conversation{n.Bot(), n.trace.conversation}, n.Scope()}
-			w.Traces, w.Repeated = w.Traces+1, w.Repeated || of.id != "" && sources[of]
-			seen[n.trace], sources[of] = true, true
+			w.Traces++
+			w.Repeated = w.Repeated || of.id != "" && sources[of]
+			seen[n.trace] = true
+			sources[of] = true
 		}
 		waits[n.Bot()] = w
 	}
@@ -48,7 +54,8 @@ func (c *Assembler) Waits(now int64) map[string]Wait {
 // mayProduceEvents reports whether a waiting span or one of its descendants is relevant to the metrics. Each span that it visits reduces
 // the budget.
 func (n *node) mayProduceEvents(budget *int) bool {
-	if *budget--; *budget < 0 || n.Step == nil || n.counted {
+	*budget--
+	if *budget < 0 || n.Step == nil || n.counted {
 		return false
 	}
 	if n.IsActivity() || n.canStartTurn() {

@@ -48,12 +48,15 @@ func newCSVReader(t *table, sample []byte, complete bool, in io.Reader) (*csvRea
 		return nil, tooManyColumnsError(max(1, line-1))
 	}
 	t.format = cmp.Or(separatorFormats[l.separator], fmt.Sprintf("CSV with the separator %q", l.separator))
-	t.columns, t.hasHeader, t.delimiter = l.columnNames(), l.header != nil, l.separator
+	t.columns = l.columnNames()
+	t.hasHeader = l.header != nil
+	t.delimiter = l.separator
 	r := record{maxCells: min(2*l.width+8, MaxColumns)}
 	// A separator at the end of the header adds no column, so that a row with an unquoted separator in its text is still noticed.
 	if t.hasHeader {
 		l.header = trimEmpty(l.header)
-		l.width, t.columns = len(l.header), t.columns[:len(l.header)]
+		l.width = len(l.header)
+		t.columns = t.columns[:len(l.header)]
 	}
 	return &csvReader{table: t, layout: l, in: in, buf: sample, data: sample[l.offset:], atEOF: complete, line: line, record: r, trial: r}, nil
 }
@@ -73,7 +76,8 @@ func (c *csvReader) next() (Row, error) {
 		if err != nil {
 			return Row{}, err
 		}
-		c.data, c.line = c.data[c.record.size:], line+c.record.breaks+1
+		c.data = c.data[c.record.size:]
+		c.line = line + c.record.breaks + 1
 		c.row = c.record.cells(c.row[:0])
 		cells := trimEmpty(c.row)
 		switch {
@@ -108,7 +112,8 @@ func (c *csvReader) fill() error {
 	for n < len(c.buf) && !c.atEOF { // io.ReadFull would hide the io.ErrUnexpectedEOF of a truncated gzip file
 		read, err := c.in.Read(c.buf[n:])
 		n += read
-		if c.atEOF = errors.Is(err, io.EOF); err != nil && !c.atEOF {
+		c.atEOF = errors.Is(err, io.EOF)
+		if err != nil && !c.atEOF {
 			return err
 		}
 	}

@@ -32,7 +32,8 @@ type sampled struct {
 
 // detectLayout finds the separator and the header of the text that starts with sample.
 func detectLayout(sample []byte, complete bool) (best layout) {
-	separators, offset := []byte(",;\t|"), 0
+	separators := []byte(",;\t|")
+	offset := 0
 	first, _ := cutLine(sample)
 	if hint := bytes.Trim(first, "\"\r\n"); len(hint) > 4 && bytes.EqualFold(hint[:4], []byte("sep=")) && hint[4] != '"' {
 		separators, offset = hint[4:5], len(first) // Excel's way to declare the separator
@@ -65,7 +66,9 @@ func sampleWith(separator byte, sample []byte, offset int, complete bool) (list 
 
 func layoutWith(separator byte, records []sampled) layout {
 	l := layout{separator: separator}
-	counts, usual, separated := map[int]int{}, 0, 0
+	counts := map[int]int{}
+	usual := 0
+	separated := 0
 	for _, r := range records {
 		if n := len(r.cells); n > 1 {
 			separated++
@@ -81,14 +84,18 @@ func layoutWith(separator byte, records []sampled) layout {
 	}
 	first := findHeader(records, usual)
 	if first >= 0 {
-		l.header, l.offset = records[first].cells, records[first].end
-		l.width, l.records = len(l.header), len(records)-first-1
+		l.header = records[first].cells
+		l.offset = records[first].end
+		l.width = len(l.header)
+		l.records = len(records) - first - 1
 		if l.width == usual {
 			l.score = 0.25
 		}
 	} else {
 		first = slices.IndexFunc(records, func(r sampled) bool { return len(r.cells) == usual })
-		l.width, l.offset, l.records = usual, records[first].start, len(records)-first
+		l.width = usual
+		l.offset = records[first].start
+		l.records = len(records) - first
 		// Rows that omit their last cells may precede the first full row.
 		if i := slices.IndexFunc(records[:first], func(r sampled) bool { return 2*len(r.cells) > usual && hasTime(r.cells) }); i >= 0 {
 			l.offset = records[i].start
@@ -101,14 +108,17 @@ func layoutWith(separator byte, records []sampled) layout {
 // findHeader returns the index of the header, or -1. The header is the record of names above the data that ranks highest. Titles and
 // comments lose because they have fewer familiar names, fewer cells, or not the usual number of cells.
 func findHeader(records []sampled, usual int) int {
-	best, dataRows, widestData := -1, 0, 0
+	best := -1
+	dataRows := 0
+	widestData := 0
 	var bestRank []int
 	for i := 0; i < len(records) && dataRows < 3; i++ { // the first rows with a time may still be titles
 		cells := records[i].cells
 		n := filled(cells)
 		if hasTime(cells) {
 			if len(cells) >= usual && n > min(2, usual-1) {
-				dataRows, widestData = dataRows+1, max(widestData, n)
+				dataRows++
+				widestData = max(widestData, n)
 			}
 			continue
 		}
@@ -121,7 +131,8 @@ func findHeader(records []sampled, usual int) int {
 		}
 		rank := []int{oneIf(familiar >= 2 && !isComment(cells)), oneIf(len(cells) == usual), oneIf(!isComment(cells)), n, familiar}
 		if slices.Compare(rank, bestRank) > 0 {
-			best, bestRank = i, rank
+			best = i
+			bestRank = rank
 			if familiar >= 2 && 2*n > usual && 2*familiar >= n && !isComment(cells) {
 				break // whatever follows such a convincing header is data
 			}
@@ -139,7 +150,8 @@ func oneIf(condition bool) int {
 
 // columnNames returns a unique name for each column.
 func (l *layout) columnNames() []string {
-	names, uses := make([]string, l.width), map[string]int{}
+	names := make([]string, l.width)
+	uses := map[string]int{}
 	copy(names, l.header)
 	for i, name := range names {
 		if i == 0 && isComment(names) {

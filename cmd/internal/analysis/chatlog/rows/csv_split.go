@@ -40,11 +40,14 @@ type record struct {
 
 // split parses the record at the start of data. atEOF is true if no input follows data.
 func (r *record) split(data []byte, atEOF bool, separator byte, q quoting) outcome {
-	r.text, r.ends, r.breaks = r.text[:0], r.ends[:0], 0
+	r.text = r.text[:0]
+	r.ends = r.ends[:0]
+	r.breaks = 0
 	for i := 0; ; i++ {
 		if open := openingQuote(data, i, separator); open >= 0 && q != literal {
 			var result outcome
-			if i, result = r.quotedCell(data, open+1, atEOF, separator, q); result != wellFormed {
+			i, result = r.quotedCell(data, open+1, atEOF, separator, q)
+			if result != wellFormed {
 				return result
 			}
 		} else {
@@ -144,17 +147,20 @@ func (r *record) quotedCell(data []byte, i int, atEOF bool, separator byte, q qu
 
 // cells appends the record's cells to list, without padding and database nulls. It allocates once for the whole record.
 func (r *record) cells(list []string) []string {
-	text, start := string(r.text), 0
+	text := string(r.text)
+	start := 0
 	ascii := isASCII(r.text)
 	for _, end := range r.ends {
 		cell := text[start:end]
 		if !ascii {
 			cell = strings.TrimPrefix(toUTF8(cell), byteOrderMark)
 		}
-		if cell = strings.TrimSpace(cell); cell == "NULL" || cell == `\N` {
+		cell = strings.TrimSpace(cell)
+		if cell == "NULL" || cell == `\N` {
 			cell = ""
 		}
-		list, start = append(list, cell), end
+		list = append(list, cell)
+		start = end
 	}
 	return list
 }

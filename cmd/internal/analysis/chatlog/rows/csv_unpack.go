@@ -50,10 +50,12 @@ func (u *unpacker) next() (Row, error) {
 		return Row{}, err
 	}
 	if text := u.cell(u.transcript); speakerLabel.MatchString(text) {
-		u.rest, u.position = text, 0
+		u.rest = text
+		u.position = 0
 		return u.nextMessage()
 	}
-	text, j := u.cell(u.message), &u.json
+	text := u.cell(u.message)
+	j := &u.json
 	if !strings.HasPrefix(text, "{") {
 		return u.row, nil
 	}
@@ -76,7 +78,8 @@ func (u *unpacker) cell(column int) string {
 // nextMessage returns the next message of the current transcript.
 func (u *unpacker) nextMessage() (Row, error) {
 	label := speakerLabel.FindStringSubmatchIndex(u.rest)
-	speaker, text := u.rest[label[2]:label[3]], u.rest[label[1]:]
+	speaker := u.rest[label[2]:label[3]]
+	text := u.rest[label[1]:]
 	u.rest = ""
 	if next := speakerLabel.FindStringIndex(text); next != nil {
 		text, u.rest = text[:next[0]], text[next[0]:]

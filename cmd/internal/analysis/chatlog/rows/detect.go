@@ -20,7 +20,8 @@ func IsTable(prefix []byte) bool {
 		return false
 	}
 	var s shapes
-	table, failures := false, 0
+	table := false
+	failures := 0
 	// Events may follow any amount of garbage, so look at every line that starts an object.
 	for rest := prefix; len(rest) > 0 && failures < maxFailures; {
 		if start := bytes.TrimLeft(rest, " \t,\x00"); len(start) > 0 && (start[0] == '{' || start[0] == '[') {

@@ -72,7 +72,8 @@ func newJSONReader(t *table, sample []byte, in io.Reader) (*jsonReader, error) {
 	j := &jsonReader{table: t, index: map[string]int{}}
 	rest := &repairer{in: in}
 	rest.repair(sample)
-	j.stream.input.in, j.stream.skipped = io.MultiReader(bytes.NewReader(sample), rest), t.skipped
+	j.stream.input.in = io.MultiReader(bytes.NewReader(sample), rest)
+	j.stream.skipped = t.skipped
 	j.stream.decoder = jsontext.NewDecoder(&j.stream.input, lenient...)
 	t.hasHeader = true
 	err := j.detect(sample)
@@ -115,7 +116,8 @@ func (j *jsonReader) detect(sample []byte) error {
 	if list >= 0 || len(roots) == 1 || bytes.IndexByte(j.raw(roots[0]), '\n') >= 0 {
 		j.format = "JSON"
 	}
-	if j.stream.wrapped = list >= 0 && j.kind(roots[0]) == '{'; j.stream.wrapped {
+	j.stream.wrapped = list >= 0 && j.kind(roots[0]) == '{'
+	if j.stream.wrapped {
 		for n := roots[0]; n != list; {
 			n = j.childToward(n, list)
 			j.stream.path = append(j.stream.path, string(j.key(n)))
@@ -138,7 +140,8 @@ func (j *jsonReader) detect(sample []byte) error {
 			rows++
 		}
 	}
-	if j.nested = chats > rows; j.nested {
+	j.nested = chats > rows
+	if j.nested {
 		j.format += " with nested messages"
 	}
 	return nil
@@ -151,7 +154,8 @@ func intactLines(sample []byte) (text []byte, isLines bool) {
 		switch value := jsontext.Value(bytes.TrimSpace(line)); {
 		case len(value) == 0:
 		case value[0] == '{' && value.IsValid(lenient...):
-			text, good = append(text, line...), good+1
+			text = append(text, line...)
+			good++
 		default:
 			bad++
 		}
@@ -185,7 +189,9 @@ func (j *jsonReader) next() (Row, error) {
 		if j.parse() != nil {
 			return Row{}, fmt.Errorf("line %d: %w", line, errTooManyValues) // the stream has already checked the syntax
 		}
-		j.line, j.lineOffset, j.chat = line, 0, -1
+		j.line = line
+		j.lineOffset = 0
+		j.chat = -1
 		switch {
 		case j.nested && j.hasChildren(0):
 			j.queueChat(0)
@@ -322,7 +328,8 @@ func (j *jsonReader) addOuter(chat int32) {
 		if n != c.list {
 			j.some(n, func(member int32) bool {
 				if !j.hasChildren(member) && j.nodes[member].end-j.nodes[member].keyStart <= maxNameBytes {
-					if j.path = append(j.path[:0], chatPrefix...); string(j.key(member)) == "id" {
+					j.path = append(j.path[:0], chatPrefix...)
+					if string(j.key(member)) == "id" {
 						j.path = append(j.path, "parent."...)
 					}
 					j.path = append(j.path, j.key(member)...)
@@ -400,7 +407,8 @@ func (j *jsonReader) column(nested bool) int {
 		return -1
 	}
 	name := string(j.path)
-	j.index[name], j.columns = len(j.columns), append(j.columns, toUTF8(name))
+	j.index[name] = len(j.columns)
+	j.columns = append(j.columns, toUTF8(name))
 	return len(j.columns) - 1
 }
 
@@ -415,6 +423,7 @@ func (j *jsonReader) flush(cells []string) []string {
 			cells[s.column] = strings.TrimSpace(toUTF8(text[s.start:s.end]))
 		}
 	}
-	j.values, j.spans = j.values[:0], j.spans[:0]
+	j.values = j.values[:0]
+	j.spans = j.spans[:0]
 	return cells
 }

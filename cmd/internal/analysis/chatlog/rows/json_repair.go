@@ -24,10 +24,12 @@ func startsComment(c byte) bool { return c == '#' || c == '/' || c == '`' }
 func (r *repairer) repair(text []byte) {
 	for i, c := range text {
 		if r.inString { // a line break cannot be part of a string, so it ends a string that was cut off
-			r.inString, r.escaped = c != '\n' && (r.escaped || c != '"'), !r.escaped && c == '\\'
+			r.inString = c != '\n' && (r.escaped || c != '"')
+			r.escaped = !r.escaped && c == '\\'
 			continue
 		}
-		if r.inComment = r.inComment && c != '\n' || startsComment(c); r.inComment {
+		r.inComment = r.inComment && c != '\n' || startsComment(c)
+		if r.inComment {
 			text[i] = ' '
 			continue
 		}
@@ -45,7 +47,8 @@ func (r *repairer) repair(text []byte) {
 				text[i] = ' '
 			}
 		case 'N': // NaN becomes "[ ]", which has an empty cell like null
-			if r.inNaN = !r.inNaN; r.inNaN {
+			r.inNaN = !r.inNaN
+			if r.inNaN {
 				text[i] = '['
 			} else {
 				text[i] = ']'

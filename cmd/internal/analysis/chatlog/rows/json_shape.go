@@ -120,7 +120,8 @@ func (s *shapes) every(n int32, match func(int32) bool) bool {
 		if !match(child) {
 			return false
 		}
-		if seen++; seen == probes {
+		seen++
+		if seen == probes {
 			break
 		}
 	}
@@ -134,7 +135,8 @@ func (s *shapes) some(n int32, match func(int32) bool) bool {
 		if match(child) {
 			return true
 		}
-		if seen++; seen == probes {
+		seen++
+		if seen == probes {
 			break
 		}
 	}
@@ -160,7 +162,8 @@ func (s *shapes) judge(n int32) confidence {
 		}
 		return false
 	})
-	named, timed := s.keyTraits(n).has(messagesKey), elements.has(timeKey)
+	named := s.keyTraits(n).has(messagesKey)
+	timed := elements.has(timeKey)
 	switch {
 	case named && timed && (elements.has(speakerKey|typeKey|textKey) || elements.isTurn()):
 		return certain
@@ -243,7 +246,8 @@ func (s *shapes) records(root int32) int32 {
 	if s.kind(root) == '[' {
 		return root
 	}
-	own, c := s.traitsOf(root), s.find(root)
+	own := s.traitsOf(root)
+	c := s.find(root)
 	switch {
 	case c.chats && !own.has(ownIDKey|chatIDKey), c.confidence != notMessages && c.list == root:
 		return c.list

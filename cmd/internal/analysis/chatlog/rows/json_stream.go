@@ -58,7 +58,8 @@ func (s *jsonStream) skipBadLine() error {
 	if err := s.input.skipLine(); err != nil {
 		return s.explain(err)
 	}
-	s.start, s.inList = s.input.offset, 0
+	s.start = s.input.offset
+	s.inList = 0
 	s.decoder.Reset(&s.input, lenient...)
 	if s.badLines < earlyVerdictRows {
 		return nil
@@ -82,7 +83,8 @@ func (s *jsonStream) nextValue() (jsontext.Value, error) {
 		switch kind, depth := d.PeekKind(), d.StackDepth(); {
 		case kind == '}' || kind == ']':
 			s.inList = 0
-			if _, err = d.ReadToken(); depth == 1 && !s.entered {
+			_, err = d.ReadToken()
+			if depth == 1 && !s.entered {
 				s.skipped[skipNoList]++
 			}
 		case s.inList > 0:
@@ -190,7 +192,8 @@ func (j *jsonInput) Read(p []byte) (int, error) {
 func (j *jsonInput) lineAt(offset int64) int {
 	n := min(max(offset-j.offset, 0), int64(len(j.pending)))
 	j.breaks += bytes.Count(j.pending[:n], []byte("\n"))
-	j.pending, j.offset = j.pending[n:], j.offset+n
+	j.pending = j.pending[n:]
+	j.offset += n
 	return j.breaks + 1
 }
 

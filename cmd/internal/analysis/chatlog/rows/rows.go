@@ -152,7 +152,9 @@ func resemblesTime(cell string) bool {
 	if len(cell) > 64 {
 		return false
 	}
-	digits, letters, clock := 0, 0, false
+	digits := 0
+	letters := 0
+	clock := false
 	for i := range len(cell) {
 		switch c := cell[i]; {
 		case isDigit(c):

@@ -65,7 +65,8 @@ func nameTraits(name []byte) traits {
 	}
 	letters := buf[:0]
 	for _, c := range name {
-		if c |= 'a' - 'A'; 'a' <= c && c <= 'z' {
+		c |= 'a' - 'A'
+		if 'a' <= c && c <= 'z' {
 			letters = append(letters, c)
 		}
 	}

@@ -65,23 +65,27 @@ type value struct {
 func (v *value) read(cell string) {
 	cell = strings.TrimSpace(cell)
 	var ok bool
-	if v.number, ok = timetext.ScanNumber(cell); ok {
+	v.number, ok = timetext.ScanNumber(cell)
+	if ok {
 		if t, precise, ok := v.number.Unix(); ok {
-			v.kind, v.unixNano = unix, t.UnixNano()
+			v.kind = unix
+			v.unixNano = t.UnixNano()
 			if !precise {
 				v.kind = rounded
 			}
 			return
 		}
 		if v.setSerialDate(v.number) {
-			v.kind, v.stamp.Clock = serial, time.Duration(v.number.Billionths*secondsPerDay)
+			v.kind = serial
+			v.stamp.Clock = time.Duration(v.number.Billionths * secondsPerDay)
 			if v.stamp.Clock == 0 {
 				v.kind = wholeDay
 			}
 			return
 		}
 	}
-	if v.stamp, ok = timetext.Scan(cell); !ok {
+	v.stamp, ok = timetext.Scan(cell)
+	if !ok {
 		v.readSerialWithClock(cell)
 		return
 	}
@@ -102,7 +106,8 @@ func (v *value) readSerialWithClock(cell string) {
 	if !ok || n.Billionths != 0 {
 		return
 	}
-	if v.stamp, ok = timetext.Scan(clock); ok && !v.stamp.HasDate && v.setSerialDate(n) {
+	v.stamp, ok = timetext.Scan(clock)
+	if ok && !v.stamp.HasDate && v.setSerialDate(n) {
 		v.kind = written
 	}
 }
@@ -114,7 +119,8 @@ func (v *value) setSerialDate(n timetext.Number) bool {
 		return false
 	}
 	y, m, d := time.Unix(days*secondsPerDay, 0).UTC().Date()
-	v.stamp.Date, v.stamp.Order = [3]int{y, int(m), d}, YearFirst
+	v.stamp.Date = [3]int{y, int(m), d}
+	v.stamp.Order = YearFirst
 	return true
 }
 

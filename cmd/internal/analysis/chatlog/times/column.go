@@ -62,7 +62,8 @@ func quotable(cell string) bool {
 		return false
 	}
 	var v value
-	if v.read(cell); v.kind != unreadable {
+	v.read(cell)
+	if v.kind != unreadable {
 		return v.stamp.Zone == "" || v.stamp.Zone == "UTC" // Other words can pass as a zone.
 	}
 	return strings.TrimSpace(cell) == "0" || strings.Contains(cell, ":") && strings.Trim(cell, "0123456789-+/.,: TZ") == ""
@@ -80,7 +81,8 @@ func NewColumn(zone *time.Location, order Order) *Column {
 func (c *Column) Observe(cell string) {
 	c.cells++
 	var v value
-	switch v.read(cell); v.kind {
+	v.read(cell)
+	switch v.kind {
 	case written:
 		if !v.fitsAnyOrder() {
 			v.kind = unreadable
@@ -142,7 +144,8 @@ func (c *Column) observeWritten(v *value, cell string) bool {
 // from before the change, so 02:30 becomes 03:30.
 func (c *Column) Parse(cell string) (unixNano int64, ok bool) {
 	var v value
-	switch v.read(cell); {
+	v.read(cell)
+	switch {
 	case v.kind == unix, v.kind == rounded && c.scientific:
 		return v.unixNano, true
 	case v.kind == serial:

@@ -19,13 +19,18 @@ type dateEvidence struct {
 func (e *dateEvidence) add(v *value, cell string) {
 	d := v.stamp.Date
 	if e.count == 0 {
-		e.minFirst, e.minLast = d[0], d[2]
+		e.minFirst = d[0]
+		e.minLast = d[2]
 	}
 	e.tally.add(cell)
-	e.minFirst, e.maxFirst, e.minLast, e.maxLast = min(e.minFirst, d[0]), max(e.maxFirst, d[0]), min(e.minLast, d[2]), max(e.maxLast, d[2])
+	e.minFirst = min(e.minFirst, d[0])
+	e.maxFirst = max(e.maxFirst, d[0])
+	e.minLast = min(e.minLast, d[2])
+	e.maxLast = max(e.maxLast, d[2])
 	var fits [YearFirst + 1]bool
 	for order := DayFirst; order <= YearFirst; order++ {
-		if fits[order] = v.fits(order); !fits[order] {
+		fits[order] = v.fits(order)
+		if !fits[order] {
 			e.misfits[order].add(cell)
 		}
 	}
