@@ -28,7 +28,7 @@ ARG TARGETOS TARGETARCH GOFIPS140=off VERSION=0.6.0-dev REVISION=unknown BRANCH=
 RUN --mount=type=cache,target=/go/pkg/mod --mount=type=cache,target=/root/.cache/go-build \
     V=github.com/prometheus/common/version && \
     CGO_ENABLED=0 GOOS=$TARGETOS GOARCH=$TARGETARCH GOFIPS140=$GOFIPS140 GOFLAGS=-mod=readonly \
-    go build -trimpath -buildvcs=false \
+    go build -trimpath -buildvcs=false -gcflags=all=-dwarf=false \
       -ldflags "-s -w -funcalign=16 -X $V.Version=$VERSION -X $V.Revision=$REVISION -X $V.Branch=$BRANCH -X $V.BuildDate=$BUILDDATE" \
       -o /out/bot-exporter ./cmd/bot-exporter && \
     mkdir -p /out/volume && mkdir -m 0770 /out/volume/data
