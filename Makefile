@@ -97,13 +97,17 @@ test: ## Run the fast tests of every package (about a minute; needs only Go)
 	@env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short -p 4 -timeout 30m ./...
 
 .PHONY: check
-check: tools ## Run all tests, including the slow ones and those that need external programs
-	@$(MAKE) --no-print-directory test-all
+check: test check-slow ## Run all tests, including the slow ones and those that need external programs
 
-# This target runs in a second make process, which finds the programs that "tools" has just built.
-.PHONY: test-all
-test-all:
-	$(GO) test -timeout 60m ./...
+.PHONY: check-slow
+check-slow: tools ## Run only the tests that "make test" skips or shortens
+	@$(MAKE) --no-print-directory test-slow
+
+# This target runs in a second make process, which finds the programs that "tools" has just built. The longest packages start first.
+.PHONY: test-slow
+test-slow:
+	@tests=$$($(GO) run ./exporter/testutil/slowtests); \
+	  $(GO) test -p 4 -timeout 60m -run "$$tests" ./deploy/deploytest ./exporter/faulttest ./cmd/bot-dashboards ./collectors ./...
 
 .PHONY: tools
 tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for the slow tests into .tools/bin
@@ -113,10 +117,10 @@ tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for t
 .PHONY: race
 race: export SLOW_TESTS := 1
 race: ## Run the tests of concurrent code under the race detector (needs a C compiler)
-	CGO_ENABLED=1 $(GO) test -race -short -timeout 30m -skip '^TestSettingsChange$$' \
+	CGO_ENABLED=1 $(GO) test -race -short -p 4 -vet=off -timeout 30m -skip '^TestSettingsChange$$' \
 	  ./exporter ./exporter/faulttest ./exporter/web ./exporter/jetstream/... ./exporter/receive ./exporter/receive/internal/publish \
 	  ./exporter/receive/internal/spanlog ./cmd/internal/cli ./cmd/internal/daemon
-	CGO_ENABLED=1 $(GO) test -race -short -timeout 30m ./cmd/bot-exporter ./exporter/storage \
+	CGO_ENABLED=1 $(GO) test -race -short -vet=off -timeout 30m ./cmd/bot-exporter ./exporter/storage \
 	  -run '^Test(ServeWithEmbeddedNATS|ServeCountsReceivedEvents|ServeNotifies|ReloadApplies|DemoFills|BackfillBeginsAtZero|WatermarkRoundTrips)'
 
 .PHONY: partitions-million
@@ -144,8 +148,9 @@ generate: licenses ## Regenerate the shipped and embedded files; never changes t
 missing: $(TOOLS)/promtool ## List the places that a new field, metric or alert must still be added to
 	SLOW_TESTS=1 PROMTOOL=$< $(GO) test -short -run '^TestEvery' ./collectors/... ./dashboards/... ./exporter/simulate ./deploy/bridges ./deploy/deploytest
 
+# MUTATED restricts the run to some paths. For MUTANT_FLAGS, see .tools/mutants/main.go.
 .PHONY: mutants
-mutants: ## Mutate the Go lines added since the commit BASE, and list the mutations that no test detects
+mutants: ## Mutate the Go lines added since the commit BASE, and list the mutations that no fast test detects
 	$(GO) run -C .tools/mutants . $(MUTANT_FLAGS) $(BASE) $(MUTATED)
 
 .PHONY: licenses

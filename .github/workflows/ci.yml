@@ -18,6 +18,10 @@ concurrency:
 jobs:
   check:
     if: github.event_name != 'schedule'
+    strategy:
+      fail-fast: false
+      matrix:
+        stage: [test, lint, slow, race, fuzz, containers]
     runs-on: ubuntu-24.04
     timeout-minutes: 90
     steps:
@@ -29,10 +33,42 @@ jobs:
         with:
           go-version: "1.26"
           check-latest: true
-          cache-dependency-path: |
-            go.sum
-            .tools/*/go.sum
-      - run: bash .ci/run
+          cache: false # the stages compile different things, so each has its own cache
+        id: go
+      - uses: actions/cache@cdf6c1fa76f9f475f3d7449005a359c84ca0f306 # v5.0.3
+        with:
+          path: |
+            .tools/bin
+            ~/.cache/go-build
+            ~/go/pkg/mod
+          key: ${{ matrix.stage }}-${{ steps.go.outputs.go-version }}-${{ hashFiles('go.sum', 'Makefile', '.tools/**', '!.tools/bin/**') }}
+      # The checkout is newer than the cached tools, so make would build them again.
+      - run: touch -c .tools/bin/* .tools/bin/scripts/done
+      - if: matrix.stage != 'containers'
+        run: bash .ci/run ${{ matrix.stage }}
+      - if: matrix.stage == 'containers'
+        run: sudo --preserve-env env "PATH=$PATH" bash .ci/run containers
+
+  mutants:
+    if: github.event_name == 'schedule'
+    runs-on: ubuntu-24.04
+    timeout-minutes: 60
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          fetch-depth: 0
+          persist-credentials: false
+      - uses: actions/setup-go@b7ad1dad31e06c5925ef5d2fc7ad053ef454303e # v7.0.0
+        with:
+          go-version: "1.26"
+          check-latest: true
+      - run: sudo sysctl -q -w kernel.apparmor_restrict_unprivileged_userns=0 # the mutated tests run in namespaces
+      # Some mutations change nothing that users could notice, so the survivors are listed instead of failing the job.
+      - name: Mutate the changes of the last week
+        shell: bash
+        run: |
+          base=$(git rev-list -1 --first-parent --before='1 week ago' HEAD)
+          make mutants BASE="$base" MUTANT_FLAGS="-for=40m -seed=$GITHUB_RUN_NUMBER" | sed 's/^/    /' | tee "$GITHUB_STEP_SUMMARY"
 
   fuzz:
     if: github.event_name == 'schedule'

@@ -45,3 +45,13 @@ func TestMakeExplainsMissingOrOldGo(t *testing.T) {
 		})
 	}
 }
+
+func TestWorkflowRunsEveryStageOfTheCIScript(t *testing.T) {
+	script := read(t, filepath.Join(root, ".ci/run"))
+	var stages []string
+	for _, match := range regexp.MustCompile(`(?m)^stage_(\w+)\(\)`).FindAllStringSubmatch(script, -1) {
+		stages = append(stages, match[1])
+	}
+	require.Contains(t, script, "\nstages=("+strings.Join(stages, " ")+")\n")
+	require.Contains(t, read(t, filepath.Join(root, ".github/workflows/ci.yml")), "stage: ["+strings.Join(stages, ", ")+"]\n")
+}
