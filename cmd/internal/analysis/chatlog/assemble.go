@@ -158,7 +158,8 @@ func (a *assembler) dropDuplicates(rows []entry) []entry {
 		}
 		id := [2]int64{e.id, int64(e.role)}
 		if j, ok := index[id]; ok {
-			kept[j].rating, kept[j].score = cmp.Or(e.rating, kept[j].rating), cmp.Or(e.score, kept[j].score)
+			kept[j].rating = cmp.Or(e.rating, kept[j].rating)
+			kept[j].score = cmp.Or(e.score, kept[j].score)
 			if e.role != roleSkip {
 				a.log.Summary.Skipped["duplicate message ID"]++
 			}

@@ -31,7 +31,8 @@ func cleanName(cell string) string {
 // looksLikeSentence reports whether a value is more likely a message than an ID or a person's name.
 func looksLikeSentence(v string) bool {
 	spaces := strings.Count(v, " ")
-	return spaces >= 3 || strings.ContainsAny(v, "?!\n") || spaces > 0 && strings.HasSuffix(v, ".")
+	endsWithPeriod := spaces > 0 && strings.HasSuffix(v, ".")
+	return spaces >= 3 || strings.ContainsAny(v, "?!\n") || endsWithPeriod
 }
 
 // mayBePersonal reports whether a value that should be a label looks like a message, an address or an ID.
@@ -182,7 +183,8 @@ func dotsGroupThousands(values []string, unit time.Duration, semicolons bool) bo
 		}
 	}
 	mixed := slices.ContainsFunc(values, func(v string) bool { return !strings.Contains(v, ".") && v != "0" && isNumber(v) })
-	return dotted > 0 && (mixed || semicolons && 2*short > dotted)
+	tooShortAsDecimals := semicolons && 2*short > dotted
+	return dotted > 0 && (mixed || tooShortAsDecimals)
 }
 
 // isFallbackIntent reports whether the name of an intent or action says that the bot did not understand.
@@ -203,7 +205,8 @@ func isHandoverValue(cell string) bool {
 // isSet reports whether a cell has a value other than false.
 func isSet(cell string) bool {
 	yes, ok := parseBool(cell)
-	return yes || !ok && cell != "" && cell != "None"
+	isOtherValue := !ok && cell != "" && cell != "None"
+	return yes || isOtherValue
 }
 
 // isAnonymous reports whether a user ID is a placeholder such as "anonymous". A number is an ID, because IDs can be counted from 0.

@@ -97,7 +97,8 @@ func (c *converter) chooseScales() error {
 		case chosen.scale != nil:
 			c.warn("Column %s is not used, because another column has the CSAT scores.", name)
 		default:
-			*chosen, done[candidate.meaning] = chosenScale{s, slices.Index(c.scores, candidate)}, true
+			*chosen = chosenScale{s, slices.Index(c.scores, candidate)}
+			done[candidate.meaning] = true
 			c.of[s.meaning] = []*column{candidate.column}
 			c.filled[s.meaning] = true
 			c.unreadable[s.meaning] = candidate.counts[markText]
@@ -230,7 +231,9 @@ func (c *converter) keepSegment(row *entry) error {
 	}
 	// Without hasPosition, the row would stop the rows with the same time from being sorted by their positions.
 	e := entry{at: row.at, chat: row.chat, segment: row.segment, flags: row.flags&userIsChat | onlySegment | hasPosition}
-	e.bot, e.channel = row.bot, row.channel // different bots and channels can use the same chat IDs
+	// different bots and channels can use the same chat IDs
+	e.bot = row.bot
+	e.channel = row.channel
 	return c.store(hash(e.chat), &e)
 }
 

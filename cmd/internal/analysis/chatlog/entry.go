@@ -108,7 +108,8 @@ func (e *entry) decode(b []byte) {
 	rest := string(b)
 	for _, s := range e.texts() {
 		end := 1 + int(rest[0])
-		*s, rest = rest[1:end], rest[end:]
+		*s = rest[1:end]
+		rest = rest[end:]
 	}
 	e.segment = rest
 }

@@ -5,7 +5,8 @@ import "maps"
 // findHidden finds the columns that mark the rows which the user never saw.
 func (l *layout) findHidden(candidates []*column) {
 	for _, c := range candidates {
-		if l.given[colHidden] || c.used || c.outer || c.filled() && !c.mostly(isBool) {
+		hasOtherValues := c.filled() && !c.mostly(isBool)
+		if l.given[colHidden] || c.used || c.outer || hasOtherValues {
 			continue
 		}
 		// "Internal" can also describe a user from the company's own staff, and "system" can describe the bot.

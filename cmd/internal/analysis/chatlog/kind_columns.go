@@ -44,7 +44,8 @@ func (c *kindColumn) add(cell string) kindValue {
 		return *v
 	}
 	v := c.parse(cell)
-	if len(c.values) == maxKindValues || len(cell) > maxKindBytes || c.onlyGiven && !v.isGiven {
+	isIrrelevant := c.onlyGiven && !v.isGiven
+	if len(c.values) == maxKindValues || len(cell) > maxKindBytes || isIrrelevant {
 		c.otherRows++
 		return v
 	}

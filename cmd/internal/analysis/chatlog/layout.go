@@ -108,7 +108,8 @@ func (l *layout) assign(m meaning, name string) error {
 		return nil
 	}
 	if i := strings.LastIndexByte(name, ':'); m == colResponseTime && i > 0 && units[name[i+1:]] != 0 {
-		name, l.unit = name[:i], units[name[i+1:]]
+		l.unit = units[name[i+1:]]
+		name = name[:i]
 	}
 	c := l.lookUp(name)
 	if m == colText || m == colQuestion || m == colAnswer {
@@ -145,7 +146,8 @@ func (l *layout) lookUp(name string) *column {
 
 func isBelow(c *column, parent string) bool {
 	rest, ok := strings.CutPrefix(c.name, parent)
-	return ok && parent != "" && (rest == "" || rest[0] == '.')
+	endsAtKey := rest == "" || rest[0] == '.'
+	return ok && parent != "" && endsAtKey
 }
 
 // useParent uses the column called parent and all keys that are nested in it.
@@ -176,7 +178,9 @@ func (l *layout) grow(names []string) {
 				continue
 			}
 			rank, ok := v.rank(c)
-			if usedRank, _ := v.rank(l.column(m)); isBelow(c, l.parents[m]) || ok && rank <= usedRank|1 && !l.given[m] {
+			usedRank, _ := v.rank(l.column(m))
+			isEquallyNamed := ok && rank <= usedRank|1 && !l.given[m]
+			if isBelow(c, l.parents[m]) || isEquallyNamed {
 				l.use(m, c)
 			}
 		}

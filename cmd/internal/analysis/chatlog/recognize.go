@@ -26,7 +26,8 @@ func (l *layout) findAuthors() error {
 			roles, others = l.bestRoles()
 		}
 		// In a table of questions and answers, a column with values such as "user" and "admin" describes the account.
-		if (roles == nil || !roles.has(roleUser) || !roles.has(roleBot)) && l.findPair() {
+		hasBothSides := roles != nil && roles.has(roleUser) && roles.has(roleBot)
+		if !hasBothSides && l.findPair() {
 			return nil
 		}
 		if roles == nil {
@@ -57,10 +58,12 @@ func (l *layout) findPair() bool {
 	answer, answerParent := l.findContent(colAnswer, answerNames, vagueAnswerNames)
 	hasQuestion := len(l.of[colQuestion])+len(question) > 0 || questionParent != ""
 	hasAnswer := len(l.of[colAnswer])+len(answer) > 0 || answerParent != ""
-	if (!hasQuestion || !hasAnswer) && !l.given[colQuestion] && !l.given[colAnswer] && !slices.ContainsFunc(l.columns, textNames.has) {
+	isIncomplete := !hasQuestion || !hasAnswer
+	if isIncomplete && !l.given[colQuestion] && !l.given[colAnswer] && !slices.ContainsFunc(l.columns, textNames.has) {
 		// If no other column has text, a pair such as "user" and "bot" must hold the messages, however short they are.
 		isText := func(c *column) bool { return c.filled() && !c.outer && !c.mostly(isNumber) && !c.mostly(isBool) }
-		question, answer = vagueQuestionNames.best(l.columns, isText), vagueAnswerNames.best(l.columns, isText)
+		question = vagueQuestionNames.best(l.columns, isText)
+		answer = vagueAnswerNames.best(l.columns, isText)
 		hasQuestion = len(question) > 0
 		hasAnswer = len(answer) > 0
 	}
@@ -91,7 +94,8 @@ func (l *layout) findContent(m meaning, names, vague vocabulary) (columns []*col
 	}
 	for _, c := range l.columns {
 		key, _, _ := strings.Cut(c.name, ".")
-		if _, ok := names[fold(key)]; ok && !c.used && !c.outer && (c.filled() || m == colAnswer) {
+		mayHaveContent := c.filled() || m == colAnswer
+		if _, ok := names[fold(key)]; ok && !c.used && !c.outer && mayHaveContent {
 			return nil, key
 		}
 	}
@@ -132,8 +136,8 @@ func (l *layout) bestTime() *column {
 	isClock := func(c *column) bool { return c.mostly(times.LooksLikeClock) }
 	isOther := func(c *column) bool {
 		// A column of numbers may hold IDs or phone numbers, so it needs a telling name.
-		return own(c) && !lateTimeNames.has(c) && !answerTimeNames.has(c) &&
-			(!c.mostly(isNumber) || !l.hasHeader || strings.Contains(c.keys[0], "time") || strings.Contains(c.keys[0], "date"))
+		isTelling := !c.mostly(isNumber) || !l.hasHeader || strings.Contains(c.keys[0], "time") || strings.Contains(c.keys[0], "date")
+		return own(c) && !lateTimeNames.has(c) && !answerTimeNames.has(c) && isTelling
 	}
 	// A column that is mostly empty, such as "sent_at" of only the outgoing messages, cannot date the rows.
 	complete := func(c *column) bool { return own(c) && 10*len(c.values) >= 9*len(l.sample) }
@@ -177,8 +181,10 @@ func (l *layout) findChat() error {
 	candidates := chatNames.best(l.columns, func(c *column) bool {
 		return hasIDs(c) && (!l.nested || len(c.values) == len(l.sample))
 	})
-	if c, id := first(candidates), l.lookUp("chat.id"); c != nil && c.outer && strings.HasPrefix(c.keys[0], "session") &&
-		id != nil && id.outer && !equivalent(c, id, l.sample) {
+	c := first(candidates)
+	id := l.lookUp("chat.id")
+	isVisit := c != nil && c.outer && strings.HasPrefix(c.keys[0], "session")
+	if isVisit && id != nil && id.outer && !equivalent(c, id, l.sample) {
 		candidates = nil // a visit to a website can have several chats
 	}
 	if len(candidates) == 0 && l.nested {
@@ -199,7 +205,9 @@ func (l *layout) findChat() error {
 func (l *layout) joinsBothSides(c *column) bool {
 	seen := map[string]role{}
 	for _, row := range l.sample {
-		if r, id := l.roles.roleIn(row), c.cell(row); id != "" && (r == roleUser || r == roleBot) {
+		r := l.roles.roleIn(row)
+		id := c.cell(row)
+		if id != "" && (r == roleUser || r == roleBot) {
 			if cmp.Or(seen[id], r) != r {
 				return true
 			}
@@ -233,7 +241,8 @@ func (l *layout) findUser() error {
 		if len(candidates) == 0 {
 			candidates = vagueUserNames.best(l.columns, func(c *column) bool {
 				// "name" can also be the name of a chat, a step or a tool.
-				if c.keys[0] == "name" && (l.roles != nil || l.column(colChat) != nil && !c.varies()) {
+				isSameInAllChats := l.column(colChat) != nil && !c.varies()
+				if c.keys[0] == "name" && (l.roles != nil || isSameInAllChats) {
 					return false
 				}
 				isRole := func(v string) bool { return knownRoles[fold(v)] != roleUnknown }

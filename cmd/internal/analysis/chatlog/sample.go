@@ -137,7 +137,8 @@ func (v vocabulary) best(columns []*column, test func(*column) bool) []*column {
 	bestRank := 0
 	for _, c := range columns {
 		rank, ok := v.rank(c)
-		if !ok || c.used || found != nil && rank > bestRank || !test(c) {
+		isWorse := found != nil && rank > bestRank
+		if !ok || c.used || isWorse || !test(c) {
 			continue
 		}
 		if rank < bestRank {
@@ -169,7 +170,8 @@ func equivalent(a, b *column, sample []rows.Row) bool {
 		if cmp.Or(forward[x], y) != y || cmp.Or(backward[y], x) != x {
 			return false
 		}
-		forward[x], backward[y] = y, x
+		forward[x] = y
+		backward[y] = x
 	}
 	return true
 }

@@ -139,7 +139,8 @@ func (s *scanner) name(m meaning, row rows.Row) string {
 		return ""
 	}
 	// A placeholder would merge all visitors into one user. It is kept if nothing else can group the rows into chats.
-	if m == colUser && isAnonymous(cell) && (s.allRoles == nil || s.column(colChat) != nil) {
+	canDoWithoutUser := s.allRoles == nil || s.column(colChat) != nil
+	if m == colUser && isAnonymous(cell) && canDoWithoutUser {
 		return ""
 	}
 	if m == colSegment { // truncated as in events, so that a backfill and live events give a segment the same label value
@@ -151,11 +152,14 @@ func (s *scanner) name(m meaning, row rows.Row) string {
 }
 
 func (s *scanner) scanNames(row rows.Row, e *entry, likelyRole role) {
-	e.chat, e.user = s.name(colChat, row), s.name(colUser, row)
+	e.chat = s.name(colChat, row)
+	e.user = s.name(colUser, row)
 	if s.column(colRecipient) != nil && likelyRole != roleUser {
 		e.user = s.name(colRecipient, row)
 	}
-	e.bot, e.channel, e.topic = s.name(colBot, row), s.name(colChannel, row), s.name(colTopic, row)
+	e.bot = s.name(colBot, row)
+	e.channel = s.name(colChannel, row)
+	e.topic = s.name(colTopic, row)
 	e.segment = s.name(colSegment, row)
 	switch {
 	case e.chat != "":
@@ -163,7 +167,9 @@ func (s *scanner) scanNames(row rows.Row, e *entry, likelyRole role) {
 		e.chat = e.user
 		e.flags |= userIsChat
 	case e.user != "":
-		e.chat, e.flags = cleanName("user:"+e.user), e.flags|userIsChat // the prefix keeps user 7 apart from chat 7
+		// the prefix keeps user 7 apart from chat 7
+		e.chat = cleanName("user:" + e.user)
+		e.flags |= userIsChat
 	case s.allRoles == nil:
 		e.chat = "row:" + strconv.Itoa(s.rows)
 	case s.lacksIDs():

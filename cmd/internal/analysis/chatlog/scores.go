@@ -94,12 +94,15 @@ func (c *scoreColumn) scale(rows int) (s *scale, problem string) {
 	}
 	minusOne := c.counts[markMinusOne] > 0
 	zero := c.counts[markZero] > 0
+	zeroIsNoVote := !zero || c.meaning == colCSAT || c.zeroIsDefault() || numbers == rows
+	endsAtTwo := c.meaning == colRating && highest == 2
+	isBinary := zero && highest == 1
 	switch {
 	case c.counts[markOffScale] > 0, minusOne && highest > 1:
 		return nil, "its numbers are neither 1, 0 and -1 nor whole scores from 0 to 10"
 	case thumbs+numbers == 0 && c.counts[markText] > 0:
 		return nil, "its values are neither thumbs nor scores"
-	case thumbs+numbers == c.counts[markZero] && (!zero || c.meaning == colCSAT || c.zeroIsDefault() || numbers == rows):
+	case thumbs+numbers == c.counts[markZero] && zeroIsNoVote:
 		return nil, ""
 	case thumbs > 0 && highest > 1:
 		return nil, "it mixes thumbs and scores"
@@ -107,12 +110,16 @@ func (c *scoreColumn) scale(rows int) (s *scale, problem string) {
 		return c.thumbScale(), ""
 	case thumbs > 0 || minusOne:
 		s = &scale{meaning: colCSAT, note: "good counts as 5 and bad as 1", points: 3}
-		s.scores[markUp], s.scores[markZero+1], s.scores[markNeutral], s.scores[markDown], s.scores[markMinusOne] = 3, 3, 2, 1, 1
+		s.scores[markUp] = 3
+		s.scores[markZero+1] = 3
+		s.scores[markNeutral] = 2
+		s.scores[markDown] = 1
+		s.scores[markMinusOne] = 1
 		if c.counts[markDown] == 0 && !minusOne {
 			s.scores[markZero] = 1
 		}
 		return s, ""
-	case !c.given && (c.meaning == colRating && highest == 2 || zero && highest == 1):
+	case !c.given && (endsAtTwo || isBinary):
 		return nil, "its values fit both thumbs and scores; add --column " + shellWord("csat="+c.name) + " if they are scores from 1 to 5"
 	case highest <= 5 && zero:
 		return pointScale(1, 5, "1 to 5; 0 is no vote"), ""
@@ -128,8 +135,10 @@ func (c *scoreColumn) scale(rows int) (s *scale, problem string) {
 
 func (c *scoreColumn) thumbScale() *scale {
 	s := &scale{meaning: colRating, note: "thumbs"}
-	s.ratings[markUp], s.ratings[markZero+1] = event.Positive, event.Positive
-	s.ratings[markDown], s.ratings[markMinusOne] = event.Negative, event.Negative
+	s.ratings[markUp] = event.Positive
+	s.ratings[markZero+1] = event.Positive
+	s.ratings[markDown] = event.Negative
+	s.ratings[markMinusOne] = event.Negative
 	s.ratings[markNeutral] = event.Neutral
 	switch {
 	case c.counts[markZero] == 0:

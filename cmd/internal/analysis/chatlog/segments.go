@@ -23,7 +23,9 @@ func (l *layout) variesWithinChats(c *column) bool {
 	firstValue := map[string]string{}
 	varies := map[string]bool{}
 	for _, row := range l.sample {
-		switch id, value := chat.cell(row), c.cell(row); {
+		id := chat.cell(row)
+		value := c.cell(row)
+		switch {
 		case id == "" || value == "":
 		case firstValue[id] == "":
 			firstValue[id] = value
@@ -51,8 +53,11 @@ func (l *layout) segmentsArePersonal() bool {
 		if l.roles != nil && l.roles.roleIn(row) != roleUser {
 			continue // the user column may have the ID of the bot or of a human agent
 		}
-		if id, name := user.cell(row), segment.cell(row); id != "" && name != "" {
-			users[id], segments[name] = true, true
+		id := user.cell(row)
+		name := segment.cell(row)
+		if id != "" && name != "" {
+			users[id] = true
+			segments[name] = true
 		}
 	}
 	return len(users) > minUsers && 10*len(segments) >= 9*len(users)

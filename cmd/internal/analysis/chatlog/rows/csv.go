@@ -125,7 +125,8 @@ func (c *csvReader) fill() error {
 func (c *csvReader) split(r *record, q quoting) (outcome, error) {
 	for {
 		result := r.split(c.data[:min(len(c.data), MaxRowBytes)], c.atEOF && len(c.data) <= MaxRowBytes, c.separator, q)
-		if result != incomplete || len(c.data) > MaxRowBytes || len(c.data) == MaxRowBytes && !c.atEOF {
+		isTooLarge := len(c.data) > MaxRowBytes || len(c.data) == MaxRowBytes && !c.atEOF
+		if result != incomplete || isTooLarge {
 			return result, nil
 		}
 		if err := c.fill(); err != nil {
@@ -138,17 +139,20 @@ func (c *csvReader) split(r *record, q quoting) (outcome, error) {
 // of them does either, c.record is one line and balanced is false.
 func (c *csvReader) readRecord() (balanced bool, err error) {
 	standard, err := c.split(&c.record, doubled)
-	if err != nil || standard == wellFormed && c.record.breaks == 0 && c.record.fits(c.width) {
-		return true, err
+	if err != nil {
+		return false, err
 	}
-	if standard == wellFormed && c.record.fits(c.width) && !c.startsWithTwoRows() {
+	if standard == wellFormed && c.isOneRow(&c.record) {
 		return true, nil
 	}
 	if standard != wellFormed || !c.record.fits(c.width) {
 		result, err := c.split(&c.trial, backslashed)
-		if err != nil || result == wellFormed && c.trial.fits(c.width) && (c.trial.breaks == 0 || !c.startsWithTwoRows()) {
+		if err != nil {
+			return false, err
+		}
+		if result == wellFormed && c.isOneRow(&c.trial) {
 			c.record, c.trial = c.trial, c.record
-			return true, err
+			return true, nil
 		}
 	}
 	if result, err := c.split(&c.trial, literal); err != nil || result == incomplete {
@@ -174,6 +178,14 @@ func (c *csvReader) readRecord() (balanced bool, err error) {
 	}
 	c.record.split(line, true, c.separator, literal)
 	return false, nil
+}
+
+// isOneRow reports whether the next record fits the columns without swallowing another row.
+func (c *csvReader) isOneRow(r *record) bool {
+	if !r.fits(c.width) {
+		return false
+	}
+	return r.breaks == 0 || !c.startsWithTwoRows()
 }
 
 // splitLine parses a single line into r with the first convention that fits the columns, and reports whether there is one.

@@ -36,7 +36,9 @@ func detectLayout(sample []byte, complete bool) (best layout) {
 	offset := 0
 	first, _ := cutLine(sample)
 	if hint := bytes.Trim(first, "\"\r\n"); len(hint) > 4 && bytes.EqualFold(hint[:4], []byte("sep=")) && hint[4] != '"' {
-		separators, offset = hint[4:5], len(first) // Excel's way to declare the separator
+		// Excel's way to declare the separator
+		separators = hint[4:5]
+		offset = len(first)
 	}
 	for _, separator := range separators {
 		l := layoutWith(separator, sampleWith(separator, sample, offset, complete))

@@ -63,7 +63,8 @@ func (r *record) split(data []byte, atEOF bool, separator byte, q quoting) outco
 		if i < len(data) && data[i] == separator {
 			continue
 		}
-		if !atEOF && (i == len(data) || i == len(data)-1 && data[i] == '\r') {
+		mayContinue := i == len(data) || i == len(data)-1 && data[i] == '\r'
+		if !atEOF && mayContinue {
 			return incomplete
 		}
 		r.size = i + lineBreakSize(data[i:])
@@ -84,8 +85,14 @@ func openingQuote(data []byte, i int, separator byte) int {
 	return -1
 }
 
+func isBlank(c byte) bool { return c == ' ' || c == '\t' }
+
+func startsWithEither(data []byte, a, b byte) bool {
+	return len(data) > 0 && (data[0] == a || data[0] == b)
+}
+
 func skipPadding(data []byte, i int, separator byte) int {
-	for i < len(data) && (data[i] == ' ' || data[i] == '\t') && data[i] != separator {
+	for i < len(data) && isBlank(data[i]) && data[i] != separator {
 		i++
 	}
 	return i
@@ -99,7 +106,7 @@ func (r *record) plainCell(data []byte, i int, separator byte, q quoting) int {
 		if c == separator || c == '\n' || c == '\r' {
 			break
 		}
-		if c == '\\' && q == backslashed && i+1 < len(data) && (data[i+1] == separator || data[i+1] == '\\') {
+		if c == '\\' && q == backslashed && startsWithEither(data[i+1:], separator, '\\') {
 			r.text = append(r.text, data[start:i]...)
 			i++
 			start = i
@@ -128,7 +135,7 @@ func (r *record) quotedCell(data []byte, i int, atEOF bool, separator byte, q qu
 		r.breaks += countLineBreaks(data[i : i+n])
 		c := data[i+n]
 		i += n + 1
-		if q != unescaped && i < len(data) && (data[i] == '"' || data[i] == c) {
+		if q != unescaped && startsWithEither(data[i:], '"', c) {
 			r.text = append(r.text, data[i])
 			i++
 			continue

@@ -60,12 +60,18 @@ func (u *unpacker) next() (Row, error) {
 		return u.row, nil
 	}
 	j.reset([]byte(text))
-	if j.parse() != nil || !j.traitsOf(0).has(speakerKey|typeKey) || !j.traitsOf(0).has(textKey) && j.member(0, "data") < 0 {
+	if j.parse() != nil || !j.looksLikeMessage(0) {
 		return u.row, nil
 	}
 	j.path = append(append(j.path[:0], u.columns[u.message]...), '.')
 	j.addMembers(0, -1, true)
 	return u.replace(u.message)
+}
+
+func (s *shapes) looksLikeMessage(n int32) bool {
+	own := s.traitsOf(n)
+	hasContent := own.has(textKey) || s.member(n, "data") >= 0
+	return hasContent && own.has(speakerKey|typeKey)
 }
 
 func (u *unpacker) cell(column int) string {

@@ -45,7 +45,9 @@ func IsTable(prefix []byte) bool {
 	if l.header == nil {
 		return l.width >= 3 && l.records > 1 && l.timed && l.score > 1
 	}
-	return l.width >= 3 && l.score > 0.75 || l.timed && l.records > 0
+	isRegular := l.width >= 3 && l.score > 0.75
+	hasTimedRows := l.timed && l.records > 0
+	return isRegular || hasTimedRows
 }
 
 // hasEvent reports whether the value in the tree is an event or an envelope, or an array that contains one.
@@ -108,7 +110,9 @@ func (s *shapes) isEvent(n int32) bool {
 		}
 	}
 	hasData := s.member(n, "data") >= 0 || s.member(n, "Data") >= 0
-	return attributes > 1 && others == 0 || hasData && attributes >= 4 && attributes > others
+	hasOnlyAttributes := attributes > 1 && others == 0
+	hasMostlyAttributes := hasData && attributes >= 4 && attributes > others
+	return hasOnlyAttributes || hasMostlyAttributes
 }
 
 // hasMessage reports whether any object in the tree could be a row of a table of messages.
@@ -123,7 +127,9 @@ func (s *shapes) hasMessage() bool {
 		for range s.children(n) {
 			members++
 		}
-		if t.isMessage() || t.isTurn() && t.has(questionKey|answerKey) || t.has(timeKey) && members >= 3 && !isLogLine {
+		isPair := t.isTurn() && t.has(questionKey|answerKey)
+		isTimedRecord := t.has(timeKey) && members >= 3 && !isLogLine
+		if t.isMessage() || isPair || isTimedRecord {
 			return true
 		}
 	}

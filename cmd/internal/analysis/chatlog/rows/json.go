@@ -65,7 +65,11 @@ func startsWithJSON(text []byte) bool {
 		text = bytes.TrimSpace(text)
 	}
 	rest := bytes.TrimLeft(text, "[ \t\r\n")
-	return len(text) > 0 && (len(rest) == 0 || rest[0] == '{' || len(rest) < len(text) && (rest[0] == ']' || rest[0] == '"'))
+	if len(rest) == 0 {
+		return len(text) > 0
+	}
+	isInArray := len(rest) < len(text)
+	return rest[0] == '{' || isInArray && startsWithEither(rest, ']', '"')
 }
 
 func newJSONReader(t *table, sample []byte, in io.Reader) (*jsonReader, error) {

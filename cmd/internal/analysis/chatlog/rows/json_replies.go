@@ -68,5 +68,6 @@ func (s *shapes) speaker(message int32) []byte {
 
 // isReply reports whether an object in a message is a message too, rather than a block of its content.
 func (t traits) isReply() bool {
-	return t.isMessage() || t.has(textKey) && t.has(typeKey) && t.has(timeKey)
+	hasTypeAsAuthor := t.has(textKey) && t.has(typeKey) && t.has(timeKey)
+	return t.isMessage() || hasTypeAsAuthor
 }

@@ -107,7 +107,10 @@ func (s *shapes) isList(n int32) bool {
 		}
 		members++
 	}
-	return 2*ids > members || s.keyTraits(n).has(messagesKey) || members > 1 && s.every(n, s.isChat)
+	if 2*ids > members || s.keyTraits(n).has(messagesKey) {
+		return true
+	}
+	return members > 1 && s.every(n, s.isChat)
 }
 
 // every reports whether the first children of n that are not empty all match.
@@ -164,10 +167,12 @@ func (s *shapes) judge(n int32) confidence {
 	})
 	named := s.keyTraits(n).has(messagesKey)
 	timed := elements.has(timeKey)
+	hasMessageKeys := elements.has(speakerKey|typeKey|textKey) || elements.isTurn()
+	hasTypedText := elements.has(textKey) && elements.has(typeKey)
 	switch {
-	case named && timed && (elements.has(speakerKey|typeKey|textKey) || elements.isTurn()):
+	case named && timed && hasMessageKeys:
 		return certain
-	case timed && (elements.isRow() || elements.has(textKey) && elements.has(typeKey)):
+	case timed && (elements.isRow() || hasTypedText):
 		return unnamed
 	case named && elements.isRow():
 		return untimed
@@ -204,7 +209,8 @@ func (s *shapes) search(n int32) (best content) {
 		return s.describe(n, s.judge(n), false)
 	}
 	for member := range s.children(n) {
-		if !s.hasChildren(member) || s.keyTraits(member).has(detailKey) && !(s.kind(member) == '[' && s.some(member, s.isChat)) {
+		isDetail := s.keyTraits(member).has(detailKey) && !(s.kind(member) == '[' && s.some(member, s.isChat))
+		if !s.hasChildren(member) || isDetail {
 			continue
 		}
 		if c := s.find(member); c.confidence != notMessages && c.isBetter(best) {
@@ -286,7 +292,10 @@ func (s *shapes) wrapped(n int32) int32 {
 	}
 	timed := s.traitsOf(n).has(timeKey)
 	for member := range s.children(n) {
-		if key := s.keyTraits(member); key.has(listKey) && (!timed || s.kind(member) == '[') || !timed && !key.has(detailKey) {
+		key := s.keyTraits(member)
+		isResultList := key.has(listKey) && (!timed || s.kind(member) == '[')
+		mayContainList := !timed && !key.has(detailKey)
+		if isResultList || mayContainList {
 			if list := s.wrapped(member); list >= 0 {
 				return list
 			}

@@ -80,7 +80,9 @@ func (s *jsonStream) nextValue() (jsontext.Value, error) {
 	for {
 		s.input.lineAt(s.offset())
 		var err error
-		switch kind, depth := d.PeekKind(), d.StackDepth(); {
+		kind := d.PeekKind()
+		depth := d.StackDepth()
+		switch {
 		case kind == '}' || kind == ']':
 			s.inList = 0
 			_, err = d.ReadToken()
@@ -114,7 +116,9 @@ func (s *jsonStream) nextValue() (jsontext.Value, error) {
 func (s *jsonStream) enter() error {
 	token, err := s.decoder.ReadToken()
 	if depth := s.decoder.StackDepth(); token.Kind() == '[' || depth > len(s.path) {
-		s.inList, s.keyed, s.key = depth, token.Kind() == '{', s.key[:0]
+		s.inList = depth
+		s.keyed = token.Kind() == '{'
+		s.key = s.key[:0]
 		s.entered = true
 	}
 	return err

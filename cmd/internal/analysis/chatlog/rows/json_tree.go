@@ -38,7 +38,9 @@ type tree struct {
 
 // reset starts a tree for text.
 func (t *tree) reset(text []byte) {
-	t.text, t.nodes, t.input = text, t.nodes[:0], *bytes.NewBuffer(text)
+	t.text = text
+	t.nodes = t.nodes[:0]
+	t.input = *bytes.NewBuffer(text)
 	t.decoder.Reset(&t.input, lenient...)
 }
 

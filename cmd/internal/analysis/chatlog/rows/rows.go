@@ -159,12 +159,15 @@ func resemblesTime(cell string) bool {
 		switch c := cell[i]; {
 		case isDigit(c):
 			digits++
-			clock = clock || i >= 2 && cell[i-1] == ':' && isDigit(cell[i-2])
+			isMinutes := i >= 2 && cell[i-1] == ':' && isDigit(cell[i-2])
+			clock = clock || isMinutes
 		case c >= 'A':
 			letters++
 		}
 	}
-	return clock && (digits >= 7 || letters <= 2) || digits >= 5 && letters <= 3
+	hasTimeOfDay := clock && (digits >= 7 || letters <= 2)
+	isDateOrNumber := digits >= 5 && letters <= 3
+	return hasTimeOfDay || isDateOrNumber
 }
 
 func isDigit(c byte) bool { return '0' <= c && c <= '9' }

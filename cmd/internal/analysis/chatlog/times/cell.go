@@ -140,7 +140,8 @@ func (v *value) fitsAnyOrder() bool {
 func Looks(cell string) bool {
 	var v value
 	v.read(cell)
-	return v.kind == unix || v.kind == rounded || v.kind == serial || v.kind == written && v.fitsAnyOrder()
+	isNumeric := v.kind == unix || v.kind == rounded || v.kind == serial
+	return isNumeric || v.kind == written && v.fitsAnyOrder()
 }
 
 // LooksLikeDate reports whether the cell is plausibly a date without a time of day. A spreadsheet's day number, such as 46338, counts.

@@ -34,7 +34,8 @@ func (e *dateEvidence) add(v *value, cell string) {
 			e.misfits[order].add(cell)
 		}
 	}
-	switch day, month := fits[DayFirst], fits[MonthFirst]; {
+	day, month := fits[DayFirst], fits[MonthFirst]
+	switch {
 	case day && !month:
 		e.onlyDay.add(cell)
 	case month && !day:
