@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 // chatTable builds a table with the columns chat, time and the given ones. A chat is a list of rows that are separated by spaces.
@@ -31,6 +33,7 @@ func firstSentences(warnings []string) string {
 
 func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 	repeat := strings.Repeat
+	var texts strings.Builder
 	for _, test := range []struct {
 		name, table string
 		want        string // the first sentence of each warning
@@ -152,13 +155,18 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 			"column chat=x",
 		},
 	} {
+		warnings := readText(t, test.table).Summary.Warnings
+		for _, warning := range warnings {
+			fmt.Fprintf(&texts, "%s: %s\n", test.name, warning)
+		}
 		t.Run(test.name, func(t *testing.T) {
-			require.Equal(t, test.want, firstSentences(readText(t, test.table).Summary.Warnings))
+			require.Equal(t, test.want, firstSentences(warnings))
 			if test.flag != "" {
 				require.Empty(t, readText(t, test.table, test.flag).Summary.Warnings)
 			}
 		})
 	}
+	golden.File(t, "testdata/warnings.golden", texts.String())
 }
 
 func TestSkippingAValueThatDoesNotOccurCausesAWarning(t *testing.T) {

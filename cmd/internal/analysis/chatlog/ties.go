@@ -39,7 +39,8 @@ func (l *layout) findTie(m meaning, names vocabulary, disagree func(used, other 
 // timesDisagree reports whether two columns differ by more than rounding and processing delays in a tenth of the sample.
 func (l *layout) timesDisagree(a, b *column, o Options) bool {
 	const tolerance = time.Minute
-	if !hasTimes(b) || lateTimeNames.has(b) || answerTimeNames.has(b) {
+	mayBeID := b.mostly(isNumber) && !timeNames.has(b) && !hasWord(b.name, "time", "timestamp", "date", "at")
+	if mayBeID || !hasTimes(b) || lateTimeNames.has(b) || answerTimeNames.has(b) {
 		return false
 	}
 	timesOfA := sampleTimes(a, o)

@@ -70,6 +70,7 @@ func (e *dateEvidence) mayStartWithYear(now time.Time) bool {
 		return false // The year would change while the day stays the same.
 	}
 	year := now.Year() % 100
-	return e.count > 0 && e.misfits[YearFirst].count == 0 && e.maxFirst <= year && e.minFirst > 12 &&
-		(e.minLast < e.minFirst || e.maxLast > year)
+	firstFitsYear := e.misfits[YearFirst].count == 0 && e.maxFirst <= year && e.minFirst > int(time.December)
+	lastIsUnlikelyYear := e.minLast < e.minFirst || e.maxLast > year
+	return firstFitsYear && lastIsUnlikelyYear
 }

@@ -1,0 +1,48 @@
+package chatlog
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestCellsAreClassified(t *testing.T) {
+	isInternalKind := func(cell string) bool { return parseKind(cell) == kindInternal }
+	for name, test := range map[string]struct {
+		matches func(string) bool
+		yes, no string // cells, separated by "|"
+	}{
+		"sentence":  {looksLikeSentence, "a b c d|why?|no!|a\nb|Thank you.", "Ann Marie Lee|Dr.|c-1"},
+		"personal":  {mayBePersonal, "u123|a@b|why?", "participant12|link click"},
+		"fallback":  {isFallbackIntent, "Default Fallback Intent|NO_MATCH|sys.no-match-default", "match|order"},
+		"handover":  {isHandoverValue, "Yes|1|Escalated|Handed off", "no|resolved|"},
+		"set":       {isSet, "true|Ann", "|false|0|None"},
+		"anonymous": {isAnonymous, "anonymous|Guest", "0|ann"},
+		"number":    {isNumber, "1,5|-2|.5|５", "|1,5,0|+Inf|one"},
+		"not a message": {
+			isInternalKind, "session_start|memberJoin|tool.started|link_clicked|page_viewed|agent_typing|function_result|goto",
+			"text|review|annual_leave|click_and_collect|path-1",
+		},
+		"tool traffic": {
+			isToolTraffic, `[ {"type": "thinking"}]|[{"tool_use_id": 1, "text": "a"}]|[{"text":null,"functionCall":{}}]`,
+			`["thinking"]|{"type": "tool_use"}|[{"type": "tool_use"}, {"text": "a"}]|[{"type": "image"}]`,
+		},
+	} {
+		for cell := range strings.SplitSeq(test.yes, "|") {
+			assert.True(t, test.matches(cell), "%s: %q", name, cell)
+		}
+		for cell := range strings.SplitSeq(test.no, "|") {
+			assert.False(t, test.matches(cell), "%s: %q", name, cell)
+		}
+	}
+}
+
+func TestTheEndOfANameStatesItsUnit(t *testing.T) {
+	for name, want := range map[string]time.Duration{
+		"Wait (s)": time.Second, "wait [MS]": time.Millisecond, "waitMinutes": time.Minute, "wait_us": time.Microsecond, "items": 0, "SMS": 0,
+	} {
+		assert.Equal(t, want, unitOfName(name), name)
+	}
+}
