@@ -57,7 +57,7 @@ type Kind struct {
 	Skipped int    `json:"skipped"`
 }
 
-// Lines returns what was used and what was not as lines of text. It leaves out the warnings.
+// Lines returns the columns, roles, kinds and skipped rows as lines of text. It leaves out the warnings.
 func (s *Summary) Lines() []string {
 	format := s.Format
 	if s.Export != "" {
