@@ -7,7 +7,6 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -20,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
 func TestCheckReportsEmptyPanelsAndFailedQueries(t *testing.T) {
@@ -49,10 +49,9 @@ func startPrometheus(t *testing.T, program, dir, data string, settings ...string
 	t.Helper()
 	config := filepath.Join(dir, "prometheus.yml")
 	require.NoError(t, os.WriteFile(config, []byte(strings.Join(settings, "\n")), 0o600))
-	s := promServer{proctest.Listening(proctest.Start(t, exec.Command(program, "--config.file="+config, "--storage.tsdb.path="+data,
-		"--storage.tsdb.retention.time=1y", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s", "--web.listen-address=127.0.0.1:0")))}
-	s.Ready()
-	return s
+	return promServer{promserver.Start(t, promserver.Options{Program: program, ConfigFile: config, DataDir: data, Flags: []string{
+		"--storage.tsdb.retention.time=1y", "--web.enable-remote-write-receiver", "--storage.tsdb.block-reload-interval=1s",
+	}})}
 }
 
 func (s promServer) api(t *testing.T) v1.API {

@@ -31,6 +31,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -280,11 +281,7 @@ type eventStreams struct {
 
 func simulatedStreams(t *testing.T, from time.Time) *eventStreams {
 	t.Helper()
-	broker, err := nats.NewServer(&nats.Options{Host: "127.0.0.1", Port: nats.RANDOM_PORT, JetStream: true, StoreDir: t.TempDir(), NoSigs: true, NoLog: true})
-	require.NoError(t, err)
-	broker.Start()
-	t.Cleanup(broker.Shutdown)
-	require.True(t, broker.ReadyForConnections(proctest.Timeout))
+	broker := natstest.Embedded(t).NATS()
 	p := &eventStreams{url: broker.ClientURL(), stored: map[string]int{}}
 	streams := map[string]nats.StreamStore{}
 	for partition, name := range map[string]string{"": "", "0/2": "_0", "1/2": "_1"} {

@@ -26,6 +26,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
 // The servers hold two histories that differ only in their last three minutes. The last point of
@@ -36,13 +37,10 @@ func TestLastPointOfEveryChartIncludesTheLatestMinutes(t *testing.T) {
 	history := divergingHistories(t, end)
 	t.Run("Prometheus", func(t *testing.T) {
 		dir := t.TempDir()
-		text, config, data := filepath.Join(dir, "history.txt"), filepath.Join(dir, "prometheus.yml"), filepath.Join(dir, "data")
+		text, data := filepath.Join(dir, "history.txt"), filepath.Join(dir, "data")
 		require.NoError(t, os.WriteFile(text, history, 0o600))
-		require.NoError(t, os.WriteFile(config, nil, 0o600))
 		proctest.Run(t, exec.Command(proctest.Tool(t, "PROMTOOL"), "tsdb", "create-blocks-from", "openmetrics", text, data))
-		s := promServer{proctest.Listening(proctest.Start(t, exec.Command(proctest.Tool(t, "PROMETHEUS"), "--config.file="+config,
-			"--storage.tsdb.path="+data, "--web.listen-address=127.0.0.1:0", "--enable-feature=promql-extended-range-selectors")))}
-		s.Ready()
+		s := promServer{promserver.Start(t, promserver.Options{DataDir: data, Flags: []string{"--enable-feature=promql-extended-range-selectors"}})}
 		t.Run("default", func(t *testing.T) { assertLastPointsDiffer(t, s.api(t), end, false) })
 		t.Run("anchored", func(t *testing.T) { assertLastPointsDiffer(t, s.api(t), end, true) })
 	})

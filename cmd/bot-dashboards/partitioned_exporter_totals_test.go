@@ -22,6 +22,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
@@ -59,9 +60,7 @@ func TestPartitionsAddUp(t *testing.T) {
 	const count = 4
 	mappings, err := partition.Mappings([]string{"bot.events.>"}, partition.DefaultPrefix, count)
 	require.NoError(t, err)
-	broker, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, Mappings: mappings})
-	require.NoError(t, err)
-	t.Cleanup(func() { _ = broker.Close() })
+	broker := natstest.EmbeddedWith(t, embedded.Config{NoSync: true, Mappings: mappings})
 	// Choose a time zone in which it is morning. Around midnight, the exporters could assign the
 	// same event to different days.
 	zone := "--time.zone=" + morningZone(time.Now().UTC())

@@ -4,10 +4,7 @@ import (
 	"bytes"
 	"cmp"
 	"maps"
-	"os"
-	"os/exec"
 	"path"
-	"path/filepath"
 	"slices"
 	"testing"
 	"time"
@@ -19,7 +16,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/dashboards"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -119,12 +116,10 @@ func addResults(t *testing.T, name, program, data string, compute func(*testing.
 	t.Helper()
 	results := seriesSet{}
 	require.True(t, t.Run(name, func(t *testing.T) {
-		config := filepath.Join(t.TempDir(), "prometheus.yml")
-		require.NoError(t, os.WriteFile(config, nil, 0o600))
-		server := promServer{proctest.Listening(proctest.Start(t, exec.Command(program, "--config.file="+config, "--storage.tsdb.path="+data,
-			"--storage.tsdb.retention.time=1y", "--storage.tsdb.block-reload-interval=1d", // postpones compaction
-			"--query.timeout=1h", "--web.listen-address=127.0.0.1:0")))}
-		server.Ready()
+		server := promServer{promserver.Start(t, promserver.Options{Program: program, DataDir: data, Flags: []string{
+			"--storage.tsdb.retention.time=1y", "--query.timeout=1h",
+			"--storage.tsdb.block-reload-interval=1d", // postpones compaction
+		}})}
 		compute(t, server.api(t), results)
 	}))
 	results.write(t, data)

@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -34,9 +35,7 @@ func storeLargeStream(b *testing.B) (url string, events int) {
 			behavior.FallbackShare = 0.4
 		}
 	}
-	broker, err := embedded.Start(b.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: b.TempDir(), NoSync: true})
-	require.NoError(b, err)
-	b.Cleanup(func() { require.NoError(b, broker.Close()) })
+	broker := natstest.Embedded(b)
 	stream := jetstream.StreamConfig{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}}
 	require.NoError(b, broker.Restore(b.Context(), stream, func(yield func(embedded.Message) bool) {
 		var data []byte

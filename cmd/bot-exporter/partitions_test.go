@@ -6,16 +6,15 @@ import (
 	"os"
 	"os/exec"
 	"regexp"
-	"strconv"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/nats-io/jwt/v2"
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -66,23 +65,6 @@ func TestPartitionedExportersCountEachEventOnce(t *testing.T) {
 	require.Equal(t, 0, code, text)
 }
 
-// startNATSServer starts a NATS server with JetStream and the given additional configuration.
-func startNATSServer(t *testing.T, text string) *server.Server {
-	t.Helper()
-	opts, err := server.ProcessConfigFile(writeTempFile(t, "nats.conf", "listen: 127.0.0.1:-1\njetstream { store_dir: "+strconv.Quote(t.TempDir())+" }\n"+text))
-	require.NoError(t, err)
-	opts.NoSigs, opts.NoLog = true, true
-	s, err := server.NewServer(opts)
-	require.NoError(t, err)
-	s.Start()
-	t.Cleanup(func() {
-		s.Shutdown()
-		s.WaitForShutdown()
-	})
-	require.True(t, s.ReadyForConnections(proctest.Timeout))
-	return s
-}
-
 // The partitions command prints a NATS server configuration and nats CLI commands. Applying them
 // must produce a setup that passes "partitions --check".
 func TestPartitionsCommandPrintsWorkingConfiguration(t *testing.T) {
@@ -92,15 +74,15 @@ func TestPartitionsCommandPrintsWorkingConfiguration(t *testing.T) {
 		require.Equal(t, 0, code, text)
 		return out
 	}
-	s := startNATSServer(t, output("--show=server"))
-	url := "--nats.url=" + s.ClientURL()
+	s := natstest.StartWithConfig(t, output("--show=server"))
+	url := "--nats.url=" + s.URL()
 
 	code, out, _ := runProgram(t, "", "partitions", "--count=3", "--check", url)
 	require.Equal(t, 1, code)
 	require.Equal(t, 3, strings.Count(out, "is missing; run this command with --create to create it"), out)
 	script := exec.CommandContext(t.Context(), "sh", "-e")
 	script.Stdin = strings.NewReader("nats() { " + proctest.Tool(t, "NATS_CLI") + ` "$@"; }` + "\n" + output("--show=streams", "--replicas=1"))
-	script.Env = append(os.Environ(), "NATS_URL="+s.ClientURL())
+	script.Env = append(os.Environ(), "NATS_URL="+s.URL())
 	scriptOutput, err := script.CombinedOutput()
 	require.NoError(t, err, "%s", scriptOutput)
 	require.Contains(t, output("--check", url), "streams and subject mappings are correct for 3 partitions")
@@ -136,7 +118,7 @@ func TestPartitionsCommandPrintsSufficientPermissions(t *testing.T) {
 		require.Equal(t, 0, code, text)
 		return out
 	}
-	s := startNATSServer(t, shown("server")+`authorization { users: [
+	s := natstest.StartWithConfig(t, shown("server")+`authorization { users: [
 		{ user: admin, password: secret }
 		{ user: exporter, password: secret, `+shown("permissions")+`}
 		{ user: bot, password: secret, permissions: { `+shown("bots")+`} }
@@ -144,7 +126,7 @@ func TestPartitionsCommandPrintsSufficientPermissions(t *testing.T) {
 			publish: ["$JS.API.>", "bot.events.bot-exporter.check.*", "bot.p.*.bot-exporter.check.*", "_INBOX.>"], subscribe: ["_INBOX.>"]
 		} }
 	] }`)
-	login := []string{"--nats.url=" + s.ClientURL(), "--nats.password-file=" + writeTempFile(t, "password", "secret")}
+	login := []string{"--nats.url=" + s.URL(), "--nats.password-file=" + writeTempFile(t, "password", "secret")}
 	for _, command := range []string{
 		"partitions --count=2 --create --nats.user=admin",
 		"partitions --count=2 --check --nats.user=check",

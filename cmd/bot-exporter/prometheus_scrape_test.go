@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"math"
 	"net/url"
-	"os/exec"
 	"slices"
 	"strconv"
 	"strings"
@@ -16,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
 // prometheus is a real Prometheus server that runs as a subprocess.
@@ -31,9 +31,8 @@ func startScrapingPrometheus(t *testing.T, d *serverProcess, settings string, fl
 // startPrometheus starts Prometheus with the given data directory and configuration.
 func startPrometheus(t *testing.T, data, config string, flags ...string) *prometheus {
 	t.Helper()
-	return &prometheus{waitForListener(t, proctest.Start(t, exec.Command(proctest.Tool(t, "PROMETHEUS"), append([]string{
-		"--config.file=" + writeTempFile(t, "prometheus.yml", config), "--storage.tsdb.path=" + data, "--web.listen-address=127.0.0.1:0",
-	}, flags...)...)))}
+	s := promserver.Start(t, promserver.Options{Config: config, DataDir: data, Flags: flags})
+	return &prometheus{&serverProcess{s, t}}
 }
 
 // query returns the current values of a query. It returns nil if the server is not ready or no

@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -59,9 +60,7 @@ func (p *pastDays) day(n int) time.Time {
 func (p *pastDays) broker(beforeDay float64) (flag string, messages uint64) {
 	end := p.day(0).Add(time.Duration(beforeDay * float64(24*time.Hour)))
 	n, _ := slices.BinarySearchFunc(p.messages, end, func(m embedded.Message, t time.Time) int { return m.Stored.Compare(t) })
-	server, err := embedded.Start(p.t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: p.t.TempDir(), NoSync: true})
-	require.NoError(p.t, err)
-	p.t.Cleanup(func() { require.NoError(p.t, server.Close()) })
+	server := natstest.Embedded(p.t)
 	settings := jetstream.StreamSettings{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}, MaxAge: 60 * 24 * time.Hour}
 	require.NoError(p.t, server.Restore(p.t.Context(), settings.Config(), slices.Values(p.messages[:n])))
 	return "--nats.url=" + server.URL(), uint64(n)

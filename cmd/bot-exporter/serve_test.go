@@ -15,7 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 func TestSecondExporterCannotUseTheSameStorage(t *testing.T) {
@@ -79,8 +79,8 @@ var raceEnabled bool
 // After a restart, the exporter must delete the JetStream consumer that the killed process left
 // behind. Its metrics must also show when NATS goes down.
 func TestServeRemovesStaleConsumerAndReportsDisconnect(t *testing.T) {
-	s := startNATSServer(t, "")
-	flags := []string{"--nats.url=" + s.ClientURL(), "--nats.create-stream", "--storage.path=" + t.TempDir()}
+	s := natstest.Start(t)
+	flags := []string{"--nats.url=" + s.URL(), "--nats.create-stream", "--storage.path=" + t.TempDir()}
 	d := startServe(t, flags...)
 	d.Ready()
 	d.Kill()
@@ -88,10 +88,10 @@ func TestServeRemovesStaleConsumerAndReportsDisconnect(t *testing.T) {
 	d.Ready()
 	require.EqualValues(t, 1, d.value("bot_exporter_nats_connected"))
 	require.EqualValues(t, 1, d.value("bot_exporter_stream_advice", `"num_replicas"`))
-	account, err := s.LookupAccount(server.DEFAULT_GLOBAL_ACCOUNT)
+	account, err := s.NATS().LookupAccount(server.DEFAULT_GLOBAL_ACCOUNT)
 	require.NoError(t, err)
 	require.Equal(t, 1, account.JetStreamUsage().Consumers)
-	s.Shutdown()
+	s.NATS().Shutdown()
 	d.Until("the exporter reports that NATS is down", func() bool { return d.value("bot_exporter_nats_connected") == 0 })
 }
 
@@ -102,17 +102,12 @@ func TestServeExitsIfTheNATSClientGivesUp(t *testing.T) {
 	if raceEnabled {
 		t.Skip("the NATS server changes the limit without a lock")
 	}
-	opts := &server.Options{Host: "127.0.0.1", Port: server.RANDOM_PORT, JetStream: true, StoreDir: t.TempDir(), NoSigs: true, NoLog: true}
-	s, err := server.NewServer(opts)
-	require.NoError(t, err)
-	s.Start()
-	t.Cleanup(s.Shutdown)
-	require.True(t, s.ReadyForConnections(proctest.Timeout))
-	d := startServe(t, "--nats.url="+s.ClientURL(), "--nats.create-stream", "--storage.path="+t.TempDir())
+	s := natstest.Start(t)
+	d := startServe(t, "--nats.url="+s.URL(), "--nats.create-stream", "--storage.path="+t.TempDir())
 	d.Ready()
-	changed := opts.Clone()
+	changed := s.Options.Clone()
 	changed.MaxControlLine = 64
-	require.NoError(t, s.ReloadOptions(changed))
+	require.NoError(t, s.NATS().ReloadOptions(changed))
 	require.Equal(t, 1, d.ExitCode())
 	require.Contains(t, d.Err.String(), "the NATS connection was closed permanently: nats: maximum control line exceeded")
 }

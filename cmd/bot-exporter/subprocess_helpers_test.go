@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -93,10 +93,8 @@ func (d *serverProcess) kpis() string {
 // startBroker starts a NATS server with an empty event stream.
 func startBroker(t *testing.T) (url string, nc *nats.Conn) {
 	t.Helper()
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, server.Close()) })
-	nc, err = jetstream.Connect(t.Context(), jetstream.Config{URLs: []string{server.URL()}})
+	server := natstest.Embedded(t)
+	nc, err := jetstream.Connect(t.Context(), jetstream.Config{URLs: []string{server.URL()}})
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
 	_, err = jetstream.EnsureStream(t.Context(), nc, jetstream.StreamSettings{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}})

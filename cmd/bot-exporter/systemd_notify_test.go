@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -55,9 +56,7 @@ func TestServeNotifiesSystemd(t *testing.T) {
 		}, nil, &log, &log)
 	}()
 	waitForNotification("READY=1")
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: later, StoreDir: t.TempDir(), NoSync: true})
-	require.NoError(t, err)
-	defer func() { assert.NoError(t, server.Close()) }()
+	natstest.EmbeddedWith(t, embedded.Config{Address: later, NoSync: true})
 	waitForNotification("STATUS=following stream BOT_EVENTS")
 	address := ""
 	proctest.Until(t, "web server is up", func() bool {

@@ -18,6 +18,7 @@ import (
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -45,17 +46,14 @@ func freeAddress(t *testing.T) string {
 
 // broker is a NATS server with the stream that deploy/nats/stream.json defines.
 type broker struct {
-	*proctest.Process
-	address string
-	dir     string
-	js      jetstream.JetStream
+	*natstest.Process
+	js jetstream.JetStream
 }
 
 func startBroker(t *testing.T) *broker {
 	t.Helper()
-	b := &broker{address: freeAddress(t), dir: t.TempDir()}
-	b.start(t)
-	nc, err := nats.Connect("nats://"+b.address, nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond))
+	b := &broker{Process: natstest.StartProcess(t)}
+	nc, err := nats.Connect(b.URL(), nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond))
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
 	b.js, err = jetstream.New(nc, jetstream.WithDefaultTimeout(proctest.Timeout))
@@ -65,21 +63,6 @@ func startBroker(t *testing.T) *broker {
 	_, err = b.js.CreateStream(t.Context(), stream)
 	require.NoError(t, err)
 	return b
-}
-
-// start starts or restarts the server with the same address and store directory.
-func (b *broker) start(t *testing.T) {
-	t.Helper()
-	host, port, err := net.SplitHostPort(b.address)
-	require.NoError(t, err)
-	b.Process = proctest.Start(t, exec.Command(proctest.Tool(t, "NATS_SERVER"), "--js", "--addr="+host, "--port="+port, "--store_dir="+b.dir))
-	b.Until("NATS server listens", func() bool {
-		c, err := net.Dial("tcp", b.address)
-		if err == nil {
-			_ = c.Close()
-		}
-		return err == nil
-	})
 }
 
 // stored returns the stream's messages, starting at the given sequence number.
@@ -119,7 +102,7 @@ func (p *platform) run(t *testing.T, b *broker) *bento {
 		command: func() *exec.Cmd {
 			cmd := exec.Command(proctest.Tool(t, "BENTO"), append([]string{"-c", filepath.Join(p.name, p.name+".yaml"), "--set", "http.address=" + health}, input...)...)
 			cmd.Env = os.Environ()
-			for _, variable := range append([]string{"NATS_URL=nats://" + b.address}, p.env...) {
+			for _, variable := range append([]string{"NATS_URL=" + b.URL()}, p.env...) {
 				cmd.Env = append(cmd.Env, variable+"\r") // the bridge must tolerate the CR that Windows line endings leave
 			}
 			return cmd

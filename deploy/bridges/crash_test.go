@@ -57,9 +57,9 @@ func testCrash(t *testing.T, p *platform, body string) {
 			b.Kill()
 			before := failed.Load()
 			run.Until("a request fails because NATS is down", func() bool { return failed.Load() > before })
-			b.start(t)
+			b.Start()
 		},
-		func() { b.Kill(); run.Kill(); b.start(t); run.start(t) },
+		func() { b.Kill(); run.Kill(); b.Start(); run.start(t) },
 	} {
 		more()
 		kill()

@@ -19,6 +19,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
 // Simulated incidents must fire the right alerts, and healthy traffic must resolve them. The test
@@ -58,9 +59,9 @@ func TestAlertDrill(t *testing.T) {
 		text = regexp.MustCompile(`offset 1d\b`).ReplaceAllString(text, "offset 2m")
 		require.NoError(t, os.WriteFile(file, shortenUsualRules(t, text), 0o600))
 	}
-	program(proctest.Tool(t, "PROMETHEUS"), "--storage.tsdb.path="+dir+"/series", "--web.listen-address="+host+":9090",
-		"--config.file="+put(filepath.Join(deploy, "prometheus/prometheus.yml"), "prometheus/prometheus.yml",
-			"_interval: 1m", "_interval: 5s", "bot-exporter:9850", exporter.Address, "alertmanager:9093", alertmanager.Address, "localhost:9090", host+":9090"))
+	prometheusConfig := put(filepath.Join(deploy, "prometheus/prometheus.yml"), "prometheus/prometheus.yml",
+		"_interval: 1m", "_interval: 5s", "bot-exporter:9850", exporter.Address, "alertmanager:9093", alertmanager.Address, "localhost:9090", host+":9090")
+	promserver.Start(t, promserver.Options{ConfigFile: prometheusConfig, Address: host + ":9090"})
 
 	for i, traffic := range []struct {
 		what  string

@@ -22,6 +22,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
 // During an incident, the windows of an alert start and stop firing in turn. Each receiver must get
@@ -32,7 +33,7 @@ func TestIncidentSendsOneNotification(t *testing.T) {
 	incidents := scriptIncidents(t)
 	received := &notificationLog{statuses: map[string][]string{}}
 	alertmanager := alertmanagerWithWebhook(t, received)
-	incidents.startPrometheus(t, alertmanager)
+	incidents.sendAlertsTo(t, alertmanager)
 
 	want := map[string][]string{}
 	for name := range incidents.windows {
@@ -136,7 +137,7 @@ func (s *scriptedIncidents) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
 	}
 }
 
-func (s *scriptedIncidents) startPrometheus(t *testing.T, alertmanager *proctest.Server) {
+func (s *scriptedIncidents) sendAlertsTo(t *testing.T, alertmanager *proctest.Server) {
 	t.Helper()
 	target := httptest.NewServer(s)
 	t.Cleanup(target.Close)
@@ -148,8 +149,7 @@ func (s *scriptedIncidents) startPrometheus(t *testing.T, alertmanager *proctest
   alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]},
   scrape_configs: [{job_name: bots, static_configs: [{targets: [%q]}]}]}`, alertmanager.Address, target.Listener.Addr())
 	require.NoError(t, os.WriteFile(dir+"/prometheus.yml", []byte(config), 0o600))
-	prometheus := proctest.Listening(proctest.Start(t, exec.Command(proctest.Tool(t, "PROMETHEUS"),
-		"--config.file="+dir+"/prometheus.yml", "--storage.tsdb.path="+dir+"/series", "--web.listen-address=127.0.0.1:0")))
+	prometheus := promserver.Start(t, promserver.Options{ConfigFile: dir + "/prometheus.yml"})
 	proctest.Until(t, "Prometheus has discovered Alertmanager", func() bool {
 		_, body := prometheus.Get("/api/v1/alertmanagers")
 		return strings.Contains(body, alertmanager.Address)

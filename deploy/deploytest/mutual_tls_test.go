@@ -16,13 +16,13 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	natsjs "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/crypto/bcrypt"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -31,24 +31,19 @@ import (
 // its consumer.
 func TestRunsWithLeastPermissionsAndMutualTLS(t *testing.T) {
 	opts, certs := natsConfig(t, "mtls.conf")
-	opts.Host, opts.Port, opts.HTTPPort, opts.NoSigs, opts.NoLog = proctest.Loopback(), server.RANDOM_PORT, 0, true, true
-	broker := startBroker(t, opts)
-	t.Cleanup(func() { broker.Shutdown() })
-	opts.Port = broker.Addr().(*net.TCPAddr).Port // keep the port after a restart
+	broker := natstest.StartWithOptions(t, opts)
 
-	js := admin(t, broker.Addr(), certs)
+	js := admin(t, broker.NATS().Addr(), certs)
 	var stream natsjs.StreamConfig
 	require.NoError(t, json.Unmarshal([]byte(read(t, filepath.Join(deploy, "nats/stream.json"))), &stream))
 	_, err := js.CreateStream(t.Context(), stream)
 	require.NoError(t, err)
 
-	d := startDaemon(t, broker.Addr(), certs)
+	d := startDaemon(t, broker.NATS().Addr(), certs)
 	d.publish(t, 100)
 	d.applied(t, 100)
 
-	broker.Shutdown()
-	broker.WaitForShutdown()
-	broker = startBroker(t, opts)
+	broker.Restart()
 	d.publish(t, 100)
 	d.applied(t, 200)
 
@@ -72,15 +67,6 @@ func TestRunsWithLeastPermissionsAndMutualTLS(t *testing.T) {
 	assert.NotContains(t, log, "violation")
 	assert.NotContains(t, log, password)
 	assert.NotContains(t, log, "level=error")
-}
-
-func startBroker(t *testing.T, opts *server.Options) *server.Server {
-	t.Helper()
-	s, err := server.NewServer(opts.Clone())
-	require.NoError(t, err)
-	s.Start()
-	require.True(t, s.ReadyForConnections(proctest.Timeout))
-	return s
 }
 
 func admin(t *testing.T, broker net.Addr, certs string) natsjs.JetStream {

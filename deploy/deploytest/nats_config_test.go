@@ -18,8 +18,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -133,9 +133,7 @@ func TestNATSPermissionsForChats(t *testing.T) {
 func TestShippedStreamMatchesCreatedStream(t *testing.T) {
 	var shipped natsjs.StreamConfig
 	require.NoError(t, json.Unmarshal([]byte(read(t, filepath.Join(deploy, "nats/stream.json"))), &shipped))
-	broker, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
-	require.NoError(t, err)
-	t.Cleanup(func() { broker.Close() })
+	broker := natstest.Embedded(t)
 	nc, err := nats.Connect(broker.URL())
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)

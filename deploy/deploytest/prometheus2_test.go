@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
 var interval = regexp.MustCompile(`(?m)interval: \w+$`)
@@ -46,8 +47,7 @@ func TestPrometheus2EvaluatesAllRules(t *testing.T) {
 		put("rules/"+filepath.Base(file), read(t, file))
 	}
 
-	p := proctest.Listening(proctest.Start(t, exec.Command(prometheus,
-		"--config.file="+filepath.Join(dir, "prometheus.yml"), "--storage.tsdb.path="+filepath.Join(dir, "data"), "--web.listen-address=127.0.0.1:0")))
+	p := promserver.Start(t, promserver.Options{Program: prometheus, ConfigFile: filepath.Join(dir, "prometheus.yml")})
 	get := func(path string, into any) bool {
 		status, body := p.Get(path)
 		return status == http.StatusOK && json.Unmarshal([]byte(body), into) == nil

@@ -11,12 +11,12 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	natsjs "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
@@ -38,10 +38,8 @@ func turn(id int, chats bool) string {
 func TestReceiverCountsChatsOncePermitted(t *testing.T) {
 	opts, _ := natsConfig(t, "mtls.conf")
 	opts.TLSConfig, opts.TLS, opts.TLSVerify, opts.TLSHandshakeFirst = nil, false, false, false
-	opts.Host, opts.Port, opts.HTTPPort, opts.NoSigs = proctest.Loopback(), server.RANDOM_PORT, 0, true
 	opts.LogFile = filepath.Join(t.TempDir(), "nats.log")
-	broker := startBroker(t, opts)
-	t.Cleanup(broker.Shutdown)
+	broker := natstest.StartWithOptions(t, opts).NATS()
 	broker.ConfigureLogger()
 	nc, err := nats.Connect(broker.ClientURL(), nats.UserInfo("admin", password))
 	require.NoError(t, err)

@@ -21,20 +21,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestReportPageNeedsNoFurtherNATSPermissions(t *testing.T) {
 	testutil.Slow(t)
 	shipped, _ := natsConfig(t, "mtls.conf")
-	s, err := server.NewServer(&server.Options{
-		Host: "127.0.0.1", Port: server.RANDOM_PORT, JetStream: true, StoreDir: t.TempDir(), NoSigs: true, Users: shipped.Users,
-	})
-	require.NoError(t, err)
-	s.Start()
-	t.Cleanup(func() { s.Shutdown(); s.WaitForShutdown() })
-	require.True(t, s.ReadyForConnections(proctest.Timeout))
-	admin, err := nats.Connect(s.ClientURL(), nats.UserInfo("admin", password))
+	s := natstest.Start(t, func(o *server.Options) { o.Users = shipped.Users })
+	admin, err := nats.Connect(s.URL(), nats.UserInfo("admin", password))
 	require.NoError(t, err)
 	defer admin.Close()
 	_, err = jetstream.EnsureStream(t.Context(), admin, jetstream.StreamSettings{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}})
@@ -44,7 +39,7 @@ func TestReportPageNeedsNoFurtherNATSPermissions(t *testing.T) {
 	login := func(user string) []string {
 		return []string{"--nats.user=" + user, "--nats.password-file=" + file, "--nats.inbox-prefix=_INBOX_" + user}
 	}
-	bot, err := nats.Connect(s.ClientURL(), nats.UserInfo("bot", password), nats.CustomInboxPrefix("_INBOX_bot"))
+	bot, err := nats.Connect(s.URL(), nats.UserInfo("bot", password), nats.CustomInboxPrefix("_INBOX_bot"))
 	require.NoError(t, err)
 	defer bot.Close()
 	_, err = bot.Request("bot.events.shop.web", []byte(`{"specversion":"1.0","id":"1","source":"/t","type":"bot.message.user",`+
@@ -52,7 +47,7 @@ func TestReportPageNeedsNoFurtherNATSPermissions(t *testing.T) {
 	require.NoError(t, err)
 	stored := time.Now()
 
-	p := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), append(login("exporter"), "--nats.url="+s.ClientURL(),
+	p := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), append(login("exporter"), "--nats.url="+s.URL(),
 		"--web.listen-address=127.0.0.1:0", "--storage.path="+t.TempDir())...)))
 	p.Ready()
 	p.Until("a period can include the event", func() bool { return time.Now().Unix() > stored.Unix() })

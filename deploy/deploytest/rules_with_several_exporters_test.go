@@ -20,6 +20,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
 // target is an exporter as Prometheus sees it: which of the two simulated event streams it counts,
@@ -105,9 +106,7 @@ func checkRecordedSeries(t *testing.T, files []string, targets []target, check f
 		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
 		return path
 	}
-	p := proctest.Listening(proctest.Start(t, exec.Command(program, "--config.file="+configure(""), "--storage.tsdb.path="+filepath.Join(dir, "data"),
-		"--web.enable-remote-write-receiver", "--web.listen-address=127.0.0.1:0")))
-	p.Ready()
+	p := promserver.Start(t, promserver.Options{Program: program, ConfigFile: configure(""), Flags: []string{"--web.enable-remote-write-receiver"}})
 
 	var streams [2]string
 	for i := range streams {

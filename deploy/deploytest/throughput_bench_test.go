@@ -14,7 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -94,10 +94,8 @@ func BenchmarkFreshness(b *testing.B) {
 // deduplication window.
 func unsyncedBroker(t testing.TB) (url string, nc *nats.Conn) {
 	t.Helper()
-	s, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, s.Close()) })
-	nc, err = nats.Connect(s.URL())
+	s := natstest.Embedded(t)
+	nc, err := nats.Connect(s.URL())
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
 	_, err = jetstream.EnsureStream(t.Context(), nc, jetstream.StreamSettings{

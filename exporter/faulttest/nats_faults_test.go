@@ -89,7 +89,7 @@ func restartClusterNodes(in *installation) {
 			wait = in.send("during"+strconv.Itoa(i), in.receivers...)
 		}
 		require.Equal(in.t, 0, n.Stop(syscall.SIGTERM))
-		n.start(in.t)
+		n.Start()
 		for _, stream := range []string{eventStream, spanStream} {
 			n.Until("all replicas of "+stream+" are current", func() bool {
 				c := in.streamInfo(stream).Cluster

@@ -1,12 +1,9 @@
 package faulttest
 
 import (
-	"context"
 	"errors"
-	"fmt"
 	"os"
 	"os/exec"
-	"os/signal"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -24,31 +21,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// brokerEnv is the environment variable that makes the test binary run as a NATS server. Its value
-// is the listen address and the storage directory, separated by a space.
-const brokerEnv = "FAULTS_BROKER"
-
 func TestMain(m *testing.M) {
-	if config := os.Getenv(clusterNodeEnv); config != "" {
-		runClusterNode(config)
-		return
-	}
-	if v := os.Getenv(brokerEnv); v != "" {
-		address, dir, _ := strings.Cut(v, " ")
-		ctx, stop := signal.NotifyContext(context.Background(), syscall.SIGTERM)
-		s, err := embedded.Start(ctx, embedded.Config{Address: address, StoreDir: dir, NoSync: true})
-		if err != nil {
-			panic(err)
-		}
-		fmt.Println(s.URL())
-		<-ctx.Done()
-		stop()
-		_ = s.Close()
-		return
-	}
+	natstest.RunIfRequested()
 	os.Exit(proctest.Main(m))
 }
 
@@ -85,7 +63,7 @@ func newBrokerOnDisk(t *testing.T, size string) *broker {
 }
 
 func (b *broker) start() *proctest.Process {
-	cmd := proctest.Self(brokerEnv + "=" + strings.TrimPrefix(b.url, "nats://") + " " + b.dir)
+	cmd := natstest.EmbeddedCommand(b.t, embedded.Config{Address: strings.TrimPrefix(b.url, "nats://"), StoreDir: b.dir, NoSync: true})
 	if b.diskSize != "" {
 		cmd = withOwnDisk(b.t, cmd, b.dir, b.diskSize, 0)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -24,8 +25,8 @@ const (
 // test reach NATS through a proxy that can cut their connections, while the test connects directly.
 type installation struct {
 	t       *testing.T
-	broker  *broker        // the only NATS server; nil if the test uses a cluster
-	cluster []*clusterNode // the NATS cluster; nil if the test uses a single server
+	broker  *broker             // the only NATS server; nil if the test uses a cluster
+	cluster []*natstest.Process // the NATS cluster; nil if the test uses a single server
 	network *proxy
 	nc      *nats.Conn
 	js      api.JetStream
@@ -46,9 +47,9 @@ func singleServer(diskSize string) func(*installation) []string {
 }
 
 func threeServers(in *installation) (addresses []string) {
-	in.cluster = startCluster(in.t)
+	in.cluster = natstest.StartProcessCluster(in.t, 3)
 	for _, n := range in.cluster {
-		addresses = append(addresses, n.address)
+		addresses = append(addresses, n.Address)
 	}
 	return addresses
 }

@@ -4,18 +4,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io"
 	"math"
-	"net"
-	"net/url"
-	"slices"
 	"strconv"
 	"sync"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
@@ -23,51 +18,20 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // cluster is three in-process servers with a replicated stream.
 type cluster struct {
-	t     *testing.T
-	nodes []*node
-	links [][]*link  // links[i][j] carries the route from node i to node j
-	nc    *nats.Conn // the test's connection, separate from the reader's
+	*natstest.Cluster
+	t  *testing.T
+	nc *nats.Conn // the test's connection, separate from the reader's
 }
 
-func startCluster(t *testing.T) *cluster {
+func clusterWithStream(t *testing.T) *cluster {
 	t.Helper()
-	c := &cluster{t: t}
-	for i := range 3 {
-		o := serverOptions(t.TempDir())
-		o.ServerName = fmt.Sprintf("n%d", i)
-		// Servers advertise an unused address, so that they can reach each other only through the
-		// test's proxies.
-		o.Cluster = server.ClusterOpts{Name: "test", Host: o.Host, Port: server.RANDOM_PORT, Advertise: "127.0.0.1:1"}
-		c.links = append(c.links, make([]*link, 3))
-		for j := range 3 {
-			if i != j {
-				c.links[i][j] = newLink(t)
-				o.Routes = append(o.Routes, &url.URL{Scheme: "nats", Host: c.links[i][j].listener.Addr().String()})
-			}
-		}
-		c.nodes = append(c.nodes, &node{t: t, opts: o})
-	}
-	for j, n := range c.nodes {
-		n.start()
-		at := n.NATS().ClusterAddr()
-		n.opts.Cluster.Port = at.Port // keep the port across restarts
-		for i := range c.nodes {
-			if i != j {
-				c.links[i][j].setTarget(at.String())
-			}
-		}
-	}
-	require.False(t, t.Failed())
-	t.Cleanup(func() {
-		for _, n := range c.nodes {
-			n.Close()
-		}
-	})
-	c.nc = dial(t, Config{URLs: c.urls()})
+	c := &cluster{Cluster: natstest.StartCluster(t, 3), t: t}
+	c.nc = dial(t, Config{URLs: c.URLs()})
 	require.EventuallyWithT(t, func(a *assert.CollectT) {
 		_, err := EnsureStream(oneAttempt(t), c.nc, StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}})
 		require.NoError(a, err) // a cluster stream gets three replicas, so this fails until all servers have joined
@@ -82,32 +46,6 @@ func oneAttempt(t *testing.T) context.Context {
 	ctx, cancel := context.WithTimeout(t.Context(), 10*time.Second)
 	t.Cleanup(cancel)
 	return ctx
-}
-
-func (c *cluster) urls() (urls []string) {
-	for _, n := range c.nodes {
-		urls = append(urls, fmt.Sprintf("nats://%s:%d", n.opts.Host, n.opts.Port))
-	}
-	return urls
-}
-
-func (c *cluster) node(name string) *node {
-	c.t.Helper()
-	i := slices.IndexFunc(c.nodes, func(n *node) bool { return n.opts.ServerName == name })
-	require.GreaterOrEqual(c.t, i, 0, name)
-	return c.nodes[i]
-}
-
-// cut partitions a server from the other two, or reconnects it. Clients can still reach every
-// server.
-func (c *cluster) cut(n *node, off bool) {
-	i := slices.Index(c.nodes, n)
-	for j := range c.nodes {
-		if i != j {
-			c.links[i][j].cut(off)
-			c.links[j][i].cut(off)
-		}
-	}
 }
 
 // healthy waits until all three servers have a current replica of the stream, and returns the
@@ -130,7 +68,7 @@ func (c *cluster) healthy() (leader string) {
 			require.Less(a, p.Active, 5*time.Second, p.Name)
 		}
 		leader = info.Cluster.Leader
-		for _, n := range c.nodes {
+		for _, n := range c.Servers {
 			require.Equal(a, 200, n.NATS().Healthz(nil).StatusCode)
 		}
 	}, testTimeout, 50*time.Millisecond)
@@ -140,7 +78,7 @@ func (c *cluster) healthy() (leader string) {
 // publisher publishes numbered messages until it is stopped, and retries after any failure. The
 // server deduplicates messages that it stored but could not acknowledge.
 func (c *cluster) publisher(stored *atomic.Int64) (stop func()) {
-	nc := dial(c.t, Config{URLs: c.urls()})
+	nc := dial(c.t, Config{URLs: c.URLs()})
 	js := api(c.t, nc)
 	ctx, cancel := context.WithCancel(c.t.Context())
 	var wg sync.WaitGroup
@@ -175,8 +113,8 @@ func (c *cluster) publisher(stored *atomic.Int64) (stop func()) {
 func TestClusterFaultsLoseNoMessages(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	c := startCluster(t)
-	r := newReader(t, dial(t, Config{URLs: c.urls()}))
+	c := clusterWithStream(t)
+	r := newReader(t, dial(t, Config{URLs: c.URLs()}))
 	r.source.timing = productionTiming
 	var stored atomic.Int64
 	stop := c.publisher(&stored)
@@ -221,10 +159,10 @@ func TestClusterFaultsLoseNoMessages(t *testing.T) {
 		return leader
 	}
 	down := func(name string) {
-		n := c.node(name)
+		n := c.Named(name)
 		require.NoError(t, n.Close())
 		requireProgress()
-		n.start()
+		n.Restart()
 		c.healthy()
 		requireProgress()
 	}
@@ -243,16 +181,16 @@ func TestClusterFaultsLoseNoMessages(t *testing.T) {
 		{"consumer's server stops", true, func() { down(host()) }},
 		{"leader stops", true, func() { down(c.healthy()) }},
 		{"rolling restart", true, func() {
-			for _, n := range c.nodes {
-				n.restart()
+			for _, n := range c.Servers {
+				n.Restart()
 				c.healthy()
 			}
 		}},
 		{"consumer's server is cut off", false, func() {
-			n := c.node(host())
-			c.cut(n, true)
+			n := c.Named(host())
+			c.Cut(n)
 			requireProgress()
-			c.cut(n, false)
+			c.Rejoin(n)
 			c.healthy()
 		}},
 	} {
@@ -275,84 +213,4 @@ func TestClusterFaultsLoseNoMessages(t *testing.T) {
 	t.Logf("%d messages, opened %d times, errors: %v", n, r.opened, r.errs)
 	r.at.Seq-- // point at the wrong message, to check that Open detects this on a cluster too
 	r.requireMismatch("anchor")
-}
-
-// link is a TCP proxy that can be cut. It drops connections until its target is set.
-type link struct {
-	listener net.Listener
-	mu       sync.Mutex
-	to       string
-	off      bool
-	conns    []net.Conn
-}
-
-func newLink(t *testing.T) *link {
-	t.Helper()
-	listener, err := net.Listen("tcp", "127.0.0.1:0")
-	require.NoError(t, err)
-	l := &link{listener: listener}
-	var wg sync.WaitGroup
-	wg.Go(func() {
-		for {
-			in, err := listener.Accept()
-			if err != nil {
-				return
-			}
-			out, err := net.Dial("tcp", l.target())
-			if err != nil {
-				in.Close()
-				continue
-			}
-			l.add(in, out)
-			for _, pair := range [][2]net.Conn{{in, out}, {out, in}} {
-				wg.Go(func() {
-					io.Copy(pair[0], pair[1])
-					in.Close()
-					out.Close()
-				})
-			}
-		}
-	})
-	t.Cleanup(func() {
-		listener.Close()
-		l.cut(true)
-		wg.Wait()
-	})
-	return l
-}
-
-func (l *link) setTarget(to string) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.to = to
-}
-
-func (l *link) target() string {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	return l.to
-}
-
-func (l *link) add(conns ...net.Conn) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	l.conns = append(l.conns, conns...)
-	if l.off {
-		l.drop()
-	}
-}
-
-func (l *link) cut(off bool) {
-	l.mu.Lock()
-	defer l.mu.Unlock()
-	if l.off = off; off {
-		l.drop()
-	}
-}
-
-func (l *link) drop() {
-	for _, c := range l.conns {
-		c.Close()
-	}
-	l.conns = nil
 }

@@ -20,6 +20,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // watcher records the calls to an Observer.
@@ -128,7 +129,7 @@ func TestPlaintextCheckAcceptsSafeConfigs(t *testing.T) {
 
 func TestTLSAddressRejectsPlaintextServer(t *testing.T) {
 	t.Parallel()
-	n := serve(t)
+	n := natstest.Start(t)
 	var w watcher
 	nc, err := Connect(t.Context(), Config{URLs: []string{"tls" + strings.TrimPrefix(n.URL(), "nats")}, Observer: w.observer()})
 	require.NoError(t, err)
@@ -142,7 +143,7 @@ func TestTLSAddressRejectsPlaintextServer(t *testing.T) {
 func TestConnectRetriesUntilServerStarts(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	n := serve(t)
+	n := natstest.Start(t)
 	create(t, client(t, n))
 	require.NoError(t, n.Close())
 
@@ -154,10 +155,10 @@ func TestConnectRetriesUntilServerStarts(t *testing.T) {
 	r := newReader(t, nc)
 	done := make(chan error)
 	go func() { done <- r.open(t.Context()) }()
-	n.start()
+	n.Restart()
 	require.NoError(t, <-done, "the source waits for the connection")
 	require.Eventually(t, func() bool { return w.get().connected == 1 }, testTimeout, pollInterval)
-	n.restart()
+	n.Restart()
 	require.EventuallyWithT(t, func(c *assert.CollectT) {
 		assert.Equal(c, 2, w.get().connected)
 		assert.Equal(c, 1, w.get().lost)
@@ -170,7 +171,7 @@ func TestNotConnectedErrorNamesAddressAndCause(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
 	secret := writeFile(t, "secret", "hunter2")
-	n := serve(t, func(o *server.Options) { o.Authorization = "another" })
+	n := natstest.Start(t, func(o *server.Options) { o.Authorization = "another" })
 	for url, wantText := range map[string]string{"nats://127.0.0.1:1": "connection refused", n.URL(): "authorization violation"} {
 		t.Run(wantText, func(t *testing.T) {
 			failed := &LastError{}
@@ -217,7 +218,7 @@ func TestSilentServerTimesOutAndNextIsTried(t *testing.T) {
 // advertises.
 func TestPlaintextSecretDisablesServerDiscovery(t *testing.T) {
 	t.Parallel()
-	n := serve(t, func(o *server.Options) { o.Authorization = "hunter2"; o.ClientAdvertise = "192.0.2.1:4222" })
+	n := natstest.Start(t, func(o *server.Options) { o.Authorization = "hunter2"; o.ClientAdvertise = "192.0.2.1:4222" })
 	secret := writeFile(t, "secret", "hunter2")
 	nc := dial(t, Config{URLs: []string{n.URL()}, TokenFile: secret})
 	require.True(t, nc.Opts.IgnoreDiscoveredServers)

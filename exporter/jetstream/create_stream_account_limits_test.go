@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // limitedAccount configures an account that has room for one replica of 500 MiB, but not for three.
@@ -42,7 +43,7 @@ func TestStreamsThatFitTheAccountAreCreated(t *testing.T) {
 		"leaf node": `server_name: leaf, leafnodes { remotes: [{url: "nats-leaf://127.0.0.1:1", account: BOTS}] }`,
 	} {
 		t.Run(name, func(t *testing.T) {
-			n, _ := serveWithConfig(t, limitedAccount+config)
+			n := natstest.StartWithConfig(t, limitedAccount+config)
 			nc := client(t, n)
 			requireCreatedWithOneReplica(t, nc, halfTheAccount)
 			requireCreatedWithOneReplica(t, nc, StreamSettings{Name: "SPANS", Subjects: []string{"spans.>"}, FallbackMaxBytes: 500 << 20})
@@ -58,7 +59,7 @@ func TestStreamIsCreatedIfTheAccountHasOnlyATierForOneReplica(t *testing.T) {
 	o := newOperator(t, func(c *jwt.AccountClaims) {
 		c.Limits.JetStreamTieredLimits = jwt.JetStreamTieredLimits{"R1": {DiskStorage: 1 << 30, Streams: -1, Consumer: -1}}
 	})
-	n, _ := serveWithConfig(t, o.config)
+	n := natstest.StartWithConfig(t, o.config)
 	nc := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: writeFile(t, "user.creds", o.credentials(time.Time{}))})
 
 	requireCreatedWithOneReplica(t, nc, halfTheAccount)
@@ -67,8 +68,8 @@ func TestStreamIsCreatedIfTheAccountHasOnlyATierForOneReplica(t *testing.T) {
 func TestClusterWithoutRoomForThreeReplicasGetsNoStream(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	c := startCluster(t)
-	for _, n := range c.nodes {
+	c := clusterWithStream(t)
+	for _, n := range c.Servers {
 		limits := map[string]server.JetStreamAccountLimits{"": {MaxMemory: -1, MaxStore: 1 << 30, MaxStreams: -1, MaxConsumers: -1}}
 		require.NoError(t, n.NATS().GlobalAccount().UpdateJetStreamLimits(limits))
 	}

@@ -5,11 +5,9 @@ import (
 	"context"
 	"fmt"
 	"log/slog"
-	"net/url"
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -18,13 +16,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // A missing stream is created if the options allow it, but not if the checkpoint refers to it.
 // Otherwise the loss of the original stream would go unnoticed.
 func TestMissingStreamIsCreatedButNotRecreated(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	var advice []stream.Advice
 	advised := 0
 	opened := func(create *StreamSettings) (*Source, stream.Info, error) {
@@ -60,7 +59,7 @@ func TestMissingStreamIsCreatedButNotRecreated(t *testing.T) {
 func TestCreatesWithFewPermissions(t *testing.T) {
 	t.Parallel()
 	publish, subscribe := Permissions(API{}, streamName, "")
-	n, _ := serveWithConfig(t, fmt.Sprintf(`accounts { BOTS {
+	n := natstest.StartWithConfig(t, fmt.Sprintf(`accounts { BOTS {
 		jetstream: { max_mem: 10MB, max_file: 100MB, max_bytes_required: true }
 		users: [{ user: exporter, password: secret, permissions { publish: [%s], subscribe: [%s] } }]
 	} }`, quoted(append(publish, "$JS.API.STREAM.CREATE."+streamName)), quoted(subscribe)))
@@ -80,7 +79,7 @@ func TestCreatesWithFewPermissions(t *testing.T) {
 // It uses FallbackMaxBytes if the account requires a size limit, and FallbackSubjects if another stream has the subjects.
 func TestEnsureStreamUsesFallbacks(t *testing.T) {
 	t.Parallel()
-	n, _ := serveWithConfig(t, `accounts { BOTS { jetstream: { max_mem: 10MB, max_file: 100MB, max_bytes_required: true }, users: [{ user: a, password: secret }] } }`)
+	n := natstest.StartWithConfig(t, `accounts { BOTS { jetstream: { max_mem: 10MB, max_file: 100MB, max_bytes_required: true }, users: [{ user: a, password: secret }] } }`)
 	nc := dial(t, Config{URLs: []string{n.URL()}, User: "a", PasswordFile: writeFile(t, "secret", "secret")})
 	made := func(s StreamSettings) jetstream.StreamConfig {
 		t.Helper()
@@ -105,21 +104,7 @@ func TestEnsureStreamUsesFallbacks(t *testing.T) {
 func TestSmallClusterFallsBackToOneReplica(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	var nodes []*node
-	for i := range 2 {
-		o := serverOptions(t.TempDir())
-		o.ServerName = fmt.Sprintf("n%d", i)
-		o.Cluster = server.ClusterOpts{Name: "two", Host: "127.0.0.1", Port: server.RANDOM_PORT}
-		o.Routes = []*url.URL{{Scheme: "nats", Host: "127.0.0.1:1"}} // a placeholder; the second server connects to the first
-		if i > 0 {
-			o.Routes[0].Host = nodes[0].NATS().ClusterAddr().String()
-		}
-		n := &node{t: t, opts: o}
-		n.start()
-		t.Cleanup(func() { n.Close() })
-		nodes = append(nodes, n)
-	}
-	nc := client(t, nodes[0])
+	nc := client(t, natstest.StartCluster(t, 2).Servers[0])
 	settings := StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}
 	require.EventuallyWithT(t, func(c *assert.CollectT) { // retry until the cluster has elected a leader and can answer
 		_, err := EnsureStream(oneAttempt(t), nc, settings)
@@ -145,7 +130,7 @@ func TestSmallClusterFallsBackToOneReplica(t *testing.T) {
 
 func TestEnsureStreamLeavesExistingStreamUnchanged(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	source := newSource(t, nc)
 	_, err := source.inspect(t.Context(), stream.Position{})
 	require.ErrorIs(t, err, stream.ErrNoStream)
@@ -185,9 +170,7 @@ func TestEnsureStreamLeavesExistingStreamUnchanged(t *testing.T) {
 func TestSizeLimitsFitLargestEvent(t *testing.T) {
 	t.Parallel()
 	const largest = 2 << 20
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, MaxEventSize: largest})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, server.Close()) })
+	server := natstest.EmbeddedWith(t, embedded.Config{NoSync: true, MaxEventSize: largest})
 	nc, err := Connect(t.Context(), Config{URLs: []string{server.URL()}})
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
@@ -304,7 +287,7 @@ func (o oldServer) CreateStream(ctx context.Context, c jetstream.StreamConfig) (
 
 func TestStreamIsCreatedWithoutAtomicPublishOnOldServer(t *testing.T) {
 	t.Parallel()
-	js := compatClient{oldServer{api(t, client(t, serve(t)))}}
+	js := compatClient{oldServer{api(t, client(t, natstest.Start(t)))}}
 	handle, err := js.CreateStream(t.Context(), StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}}.Config())
 	require.NoError(t, err)
 	require.False(t, handle.CachedInfo().Config.AllowAtomicPublish)

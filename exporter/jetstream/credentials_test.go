@@ -18,7 +18,6 @@ import (
 	"time"
 
 	"github.com/nats-io/jwt/v2"
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
 	"github.com/stretchr/testify/assert"
@@ -26,29 +25,9 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
-
-// serveWithConfig starts a NATS server from a configuration file that contains the given text, plus
-// a listen address and storage settings.
-func serveWithConfig(t *testing.T, text string) (n *node, file string) {
-	t.Helper()
-	n = serve(t)
-	require.NoError(t, n.Close())
-	file = writeFile(t, "nats.conf", n.config(text))
-	var err error
-	n.opts, err = server.ProcessConfigFile(file)
-	require.NoError(t, err)
-	n.opts.NoSigs, n.opts.NoLog = true, true
-	n.opts.AuthTimeout, n.opts.TLSTimeout = testTimeout.Seconds(), testTimeout.Seconds()
-	n.start()
-	t.Cleanup(func() { n.Close() })
-	return n, file
-}
-
-func (n *node) config(text string) string {
-	return fmt.Sprintf("listen: %s:%d\njetstream { store_dir: %q, max_mem: 64MB, max_file: 1GB }\n%s", n.opts.Host, n.opts.Port, n.opts.StoreDir, text)
-}
 
 // The server's credentials are rotated first, so the client is rejected several times. Once the
 // client's credentials file is updated too, the client must reconnect without a restart.
@@ -92,7 +71,7 @@ func TestRotatedCredentialsAreReloaded(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			n, file := serveWithConfig(t, c.server[0])
+			n := natstest.StartWithConfig(t, c.server[0])
 			secret := writeFile(t, "secret", c.secret[0])
 			var w watcher
 			config := c.config(secret)
@@ -103,8 +82,7 @@ func TestRotatedCredentialsAreReloaded(t *testing.T) {
 			r := newReader(t, nc)
 			r.readUntil(10)
 
-			writeFile(t, file, n.config(c.server[1]))
-			require.NoError(t, n.NATS().Reload())
+			n.Reload(c.server[1])
 			rejections := func() int {
 				n := 0
 				for _, err := range w.get().failed {
@@ -137,7 +115,7 @@ func TestRotatedCertificatesAreReloaded(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
 	old, next := newAuthority(t), newAuthority(t)
-	n, file := serveWithConfig(t, old.config)
+	n := natstest.StartWithConfig(t, old.config)
 	dir := t.TempDir()
 	old.install(t, dir)
 	path := func(name string) string { return filepath.Join(dir, name) }
@@ -150,8 +128,7 @@ func TestRotatedCertificatesAreReloaded(t *testing.T) {
 	r := newReader(t, nc)
 	r.readUntil(10)
 
-	writeFile(t, file, n.config(next.config))
-	require.NoError(t, n.NATS().Reload()) // existing connections stay open
+	n.Reload(next.config) // existing connections stay open
 	require.NoError(t, nc.ForceReconnect())
 	requireRejected := func(part string) {
 		t.Helper()
@@ -271,7 +248,7 @@ func TestExpiredJWTIsReplacedFromFile(t *testing.T) {
 	o := newOperator(t, func(c *jwt.AccountClaims) {
 		c.Limits.JetStreamLimits = jwt.JetStreamLimits{MemoryStorage: -1, DiskStorage: -1, Streams: -1, Consumer: -1}
 	})
-	n, _ := serveWithConfig(t, o.config)
+	n := natstest.StartWithConfig(t, o.config)
 	other := dial(t, Config{URLs: []string{n.URL()}, CredentialsFile: writeFile(t, "other.creds", o.credentials(time.Time{}))})
 	create(t, other)
 	publish(t, other, 0, 10)
@@ -303,7 +280,7 @@ func TestDocumentedPermissionsSuffice(t *testing.T) {
 		users += fmt.Sprintf("{ user: %s, password: secret, permissions { publish: { allow: [%s] }, subscribe: { allow: [%s] } } }\n",
 			name, quoted(publish), quoted(subscribe))
 	}
-	n, _ := serveWithConfig(t, "authorization { users: [ { user: admin, password: secret }\n"+users+"] }")
+	n := natstest.StartWithConfig(t, "authorization { users: [ { user: admin, password: secret }\n"+users+"] }")
 	secret := writeFile(t, "secret", "secret")
 	connect := func(user string) (*nats.Conn, *watcher) {
 		var w watcher
@@ -327,7 +304,7 @@ func TestDocumentedPermissionsSuffice(t *testing.T) {
 		require.NoError(t, s.DeleteConsumer(t.Context(), r.source.pull.consumer))
 		store(10)
 		r.readUntil(stored)
-		n.restart()
+		n.Restart()
 		waitReachable(t, admin)
 		waitReachable(t, nc)
 		store(10)
@@ -358,7 +335,7 @@ func TestDocumentedPermissionsSuffice(t *testing.T) {
 func TestPermissionViolationIsReportedInsteadOfTimeout(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	n, _ := serveWithConfig(t, `authorization { users: [ { user: admin, password: secret },
+	n := natstest.StartWithConfig(t, `authorization { users: [ { user: admin, password: secret },
 		{ user: deaf, password: secret, permissions { publish: [">"], subscribe: ["other.>"] } },
 		{ user: mute, password: secret, permissions { publish: ["other.>"], subscribe: [">"] } } ] }`)
 	secret := writeFile(t, "secret", "secret")

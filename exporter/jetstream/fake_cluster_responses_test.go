@@ -17,6 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 var (
@@ -90,7 +91,7 @@ func TestCheckInterpretsClusterResponses(t *testing.T) {
 				testutil.Slow(t)
 			}
 			t.Parallel()
-			nc := client(t, serve(t, func(o *server.Options) { o.JetStream = false }))
+			nc := client(t, natstest.Start(t, func(o *server.Options) { o.JetStream = false }))
 			var infos, leader []*nats.Msg
 			for _, s := range c.infos {
 				infos = append(infos, &nats.Msg{Data: []byte(s)})
@@ -159,8 +160,8 @@ func respondWith(t *testing.T, nc *nats.Conn, subject string, answers []*nats.Ms
 func TestClientSwitchesAwayFromFailingServer(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	deaf := serve(t, func(o *server.Options) { o.JetStream = false })
-	good := serve(t)
+	deaf := natstest.Start(t, func(o *server.Options) { o.JetStream = false })
+	good := natstest.Start(t)
 	create(t, client(t, good))
 	connect := func() (*nats.Conn, *watcher) {
 		var w watcher

@@ -4,22 +4,20 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"log/slog"
 	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.uber.org/goleak"
 
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -72,63 +70,6 @@ var longTiming = timing{
 // shortTimeout is for a test that waits for a timeout.
 const shortTimeout = 200 * time.Millisecond
 
-// node is a server that can be stopped and started again at the same address.
-type node struct {
-	*embedded.Server
-	t    testing.TB
-	opts *server.Options
-}
-
-// serve starts a server that does not sync its writes. The change functions can modify its options.
-func serve(t testing.TB, change ...func(*server.Options)) *node {
-	t.Helper()
-	n := &node{t: t, opts: serverOptions(t.TempDir())}
-	for _, f := range change {
-		f(n.opts)
-	}
-	n.start()
-	t.Cleanup(func() { n.Close() })
-	return n
-}
-
-// serverOptions returns options like embedded.Start uses, but without syncing writes.
-func serverOptions(dir string) *server.Options {
-	return &server.Options{
-		ServerName: "one", Host: proctest.Loopback(), Port: server.RANDOM_PORT, NoSigs: true, NoLog: true, DisableJetStreamBanner: true,
-		JetStream: true, StoreDir: dir, JetStreamMaxMemory: 64 << 20, JetStreamMaxStore: 4 << 30,
-		AuthTimeout: testTimeout.Seconds(), TLSTimeout: testTimeout.Seconds(), WriteDeadline: testTimeout,
-	}
-}
-
-func (n *node) start() {
-	n.t.Helper()
-	var log *slog.Logger
-	if os.Getenv("NATS_LOG") != "" {
-		log = slog.New(slog.NewTextHandler(n.t.Output(), &slog.HandlerOptions{Level: slog.LevelDebug}))
-	}
-	require.EventuallyWithT(n.t, func(c *assert.CollectT) { // the port may need a moment to be free again
-		var err error
-		n.Server, err = embedded.StartWithOptions(context.Background(), n.opts.Clone(), log)
-		require.NoError(c, err)
-	}, testTimeout, pollInterval)
-	if n.opts.Port == server.RANDOM_PORT {
-		n.opts.Port = n.port()
-	}
-}
-
-func (n *node) restart() {
-	n.t.Helper()
-	require.NoError(n.t, n.Close())
-	n.start()
-}
-
-func (n *node) port() int {
-	var port int
-	_, err := fmt.Sscanf(n.URL(), "nats://"+n.opts.Host+":%d", &port)
-	require.NoError(n.t, err)
-	return port
-}
-
 // dial connects the way the exporter does, and waits until the connection is established.
 func dial(t testing.TB, c Config) *nats.Conn {
 	t.Helper()
@@ -139,7 +80,7 @@ func dial(t testing.TB, c Config) *nats.Conn {
 	return nc
 }
 
-func client(t testing.TB, n *node) *nats.Conn {
+func client(t testing.TB, n *natstest.Server) *nats.Conn {
 	t.Helper()
 	return dial(t, Config{URLs: []string{n.URL()}})
 }
@@ -249,7 +190,7 @@ func newReader(t testing.TB, nc *nats.Conn, subjects ...string) *reader {
 // of them.
 func startAndRead(t *testing.T, n int) (*nats.Conn, jetstream.Stream, *reader) {
 	t.Helper()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc)
 	publish(t, nc, 0, n)
 	r := newReader(t, nc)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // reasons returns the report's advice about a setting, with one line for each reason.
@@ -52,7 +53,7 @@ func openWithReports(t *testing.T, s *Source, at stream.Position) (check func() 
 // reverted.
 func TestStreamEditsAreReported(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc)
 	js := api(t, nc)
 	check, log := openWithReports(t, newSource(t, nc, "bot.events.>"), stream.Position{})
@@ -96,7 +97,7 @@ func TestStreamEditsAreReported(t *testing.T) {
 // are edits.
 func TestServerMetadataIsNotAnEdit(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	c := create(t, nc).CachedInfo().Config
 	s := newSource(t, nc)
 	check, log := openWithReports(t, s, stream.Position{})
@@ -112,7 +113,7 @@ func TestServerMetadataIsNotAnEdit(t *testing.T) {
 
 func TestUnmatchedFilterSubjectIsReported(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	check, _ := openWithReports(t, newSource(t, nc, "bot.events.>", "bot.event.>"), stream.Position{})
 	require.Contains(t, reasons(check(), "subjects"), "no events can arrive on bot.event.> because")
@@ -123,7 +124,7 @@ func TestUnmatchedFilterSubjectIsReported(t *testing.T) {
 // subject transforms.
 func TestFilterSubjectMissingFromOriginsIsReported(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	js := api(t, nc)
 	_, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "ORIGIN", Subjects: []string{"chat.>"}})
 	require.NoError(t, err)
@@ -168,7 +169,7 @@ func TestBrokerClockOffsetIsEstimated(t *testing.T) {
 	}
 	require.False(t, newLeaderInfo(&jetstream.StreamInfo{}, asked, asked).hasClock)
 
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	before := time.Now()
 	check, _ := openWithReports(t, newSource(t, nc), stream.Position{})
@@ -205,7 +206,7 @@ func waitLastSeq(t *testing.T, s jetstream.Stream, seq uint64) {
 // lost messages.
 func TestMirrorGapsCountAsLosses(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	_, mirror := createMirror(t, api(t, nc))
 	publish(t, nc, 0, 20)
 	waitLastSeq(t, mirror, 20)
@@ -228,7 +229,7 @@ func TestMirrorGapsCountAsLosses(t *testing.T) {
 // resulting gaps must not count as lost messages.
 func TestFilteredMirrorGapsAreExpected(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	js := api(t, nc)
 	_, mirror := createMirror(t, js, func(c *jetstream.StreamConfig) { c.Mirror.FilterSubject = "bot.events.a" })
 	for _, s := range []string{"bot.events.a", "bot.events.b", "bot.events.b", "bot.events.a"} {
@@ -250,7 +251,7 @@ func TestFilteredMirrorGapsAreExpected(t *testing.T) {
 // than the mirror, and even in a process that started after the recreation.
 func TestRecreatedOriginIsReported(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	js := api(t, nc)
 	_, mirror := createMirror(t, js)
 	publish(t, nc, 0, 10)
@@ -289,7 +290,7 @@ func TestRecreatedOriginIsReported(t *testing.T) {
 // has lost messages, and the inspection must report that.
 func TestOriginBehindItsMirrorIsReported(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	publish(t, nc, 0, 20)
 	for last, early := range map[uint64]bool{15: false, 20: false, 25: true} {
@@ -304,7 +305,7 @@ func TestOriginBehindItsMirrorIsReported(t *testing.T) {
 
 func TestOriginLagAndSilenceAreReported(t *testing.T) {
 	t.Parallel()
-	s := newSource(t, client(t, serve(t)))
+	s := newSource(t, client(t, natstest.Start(t)))
 	now := &leaderInfo{StreamInfo: &jetstream.StreamInfo{Sources: []*jetstream.StreamSourceInfo{
 		{Name: "A", Lag: 3, External: &jetstream.ExternalStream{APIPrefix: "x"}},
 		{Name: "B", Lag: 7, Active: -1, External: &jetstream.ExternalStream{APIPrefix: "x"}},
@@ -331,7 +332,7 @@ func TestOriginLagAndSilenceAreReported(t *testing.T) {
 // configured to read.
 func TestStreamWithSourcesIsFilteredOnlyIfNeeded(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	js := api(t, nc)
 	_, err := js.CreateStream(t.Context(), jetstream.StreamConfig{Name: "ORIGIN", Subjects: []string{"bot.events.>"}})
 	require.NoError(t, err)

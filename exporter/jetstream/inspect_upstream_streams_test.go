@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -18,7 +19,7 @@ const permissionAdvice = "allow the NATS user to publish to $JS.API.STREAM.INFO"
 
 func TestOriginIsCheckedAgainAfterASlowReply(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	createMirror(t, api(t, nc))
 	source := newSource(t, nc)
 	check, _ := openWithReports(t, source, stream.Position{})
@@ -41,9 +42,9 @@ func TestOriginIsCheckedAgainAfterASlowReply(t *testing.T) {
 }
 
 // serveDenying starts a server on which clients may not publish to the subject.
-func serveDenying(t *testing.T, subject string) *node {
+func serveDenying(t *testing.T, subject string) *natstest.Server {
 	t.Helper()
-	return serve(t, func(o *server.Options) {
+	return natstest.Start(t, func(o *server.Options) {
 		denied := &server.SubjectPermission{Deny: []string{subject}}
 		o.Users, o.NoAuthUser = []*server.User{{Username: "bot", Permissions: &server.Permissions{Publish: denied}}}, "bot"
 	})
@@ -64,8 +65,8 @@ func TestForbiddenOriginIsQueriedOncePerConnection(t *testing.T) {
 	require.Contains(t, reasons(check(), "mirror"), permissionAdvice)
 	require.Same(t, violation, nc.LastError(), "the request is not repeated")
 
-	n.opts.Users[0].Permissions = nil
-	n.restart()
+	n.Options.Users[0].Permissions = nil
+	n.Restart()
 	proctest.Until(t, "the client has reconnected", func() bool { return w.get().connected > 1 }, nil)
 	waitReachable(t, nc)
 	source.timing = longTiming

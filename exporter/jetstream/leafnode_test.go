@@ -17,20 +17,21 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // atLeafNode returns connections to a hub and its leaf node, which have separate JetStream domains.
 func atLeafNode(t *testing.T) (hub, leaf *nats.Conn) {
 	t.Helper()
-	h := serve(t, func(o *server.Options) {
+	h := natstest.Start(t, func(o *server.Options) {
 		o.ServerName, o.JetStreamDomain = "hub", "hub"
 		o.LeafNode = server.LeafNodeOpts{Host: o.Host, Port: server.RANDOM_PORT}
 	})
 	info, err := h.NATS().Varz(nil)
 	require.NoError(t, err)
-	l := serve(t, func(o *server.Options) {
+	l := natstest.Start(t, func(o *server.Options) {
 		o.ServerName, o.JetStreamDomain = "leaf", "leaf"
-		o.LeafNode.Remotes = []*server.RemoteLeafOpts{{URLs: []*url.URL{{Scheme: "nats-leaf", Host: fmt.Sprintf("%s:%d", h.opts.Host, info.LeafNode.Port)}}}}
+		o.LeafNode.Remotes = []*server.RemoteLeafOpts{{URLs: []*url.URL{{Scheme: "nats-leaf", Host: fmt.Sprintf("%s:%d", h.Options.Host, info.LeafNode.Port)}}}}
 	})
 	hub, leaf = client(t, h), client(t, l)
 	require.EventuallyWithT(t, func(c *assert.CollectT) { // wait until the two servers are connected
@@ -93,7 +94,7 @@ func TestImportedAPINeedsStreamResponses(t *testing.T) {
 	secret := writeFile(t, "secret", "secret")
 	for answers, complete := range map[string]bool{"singleton": false, "stream": true} {
 		t.Run(answers, func(t *testing.T) {
-			n, _ := serveWithConfig(t, `accounts {
+			n := natstest.StartWithConfig(t, `accounts {
 			OWNER { jetstream: enabled, users: [{user: owner, password: secret}], exports: [
 				{service: "$JS.API.>", response_type: `+answers+`}, {service: bot.events.tick}] }
 			READER { users: [{user: reader, password: secret}], imports: [

@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -21,7 +22,7 @@ func newLease(t *testing.T, nc *nats.Conn, stream, name string, ttl time.Duratio
 }
 
 func TestLeaseHasOneHolderUntilItIsReleased(t *testing.T) {
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	stream := create(t, nc).CachedInfo().Config.Name
 	first, second := newLease(t, nc, stream, "lease", time.Hour), newLease(t, nc, stream, "lease", time.Hour)
 
@@ -39,7 +40,7 @@ func TestLeaseHasOneHolderUntilItIsReleased(t *testing.T) {
 // not renew it.
 func TestLeaseExpiresUnlessItsHolderClaimsIt(t *testing.T) {
 	testutil.Slow(t)
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	stream := create(t, nc)
 	name := stream.CachedInfo().Config.Name
 	// On a busy machine, a claim can come too late, so the test repeats the experiment until the claims were on time.

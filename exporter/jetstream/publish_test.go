@@ -4,12 +4,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // Each ID is stored once. If a message is not stored, a later Publish or Flush returns the reason.
 func TestPublisherDeduplicatesAndExplainsFailures(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc)
 	for _, c := range []struct{ stream, subject, wantText string }{
 		{"", "bot.events.a", ""}, {streamName, "bot.events.a", ""},

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // A tick is an empty message that advances stream time. If two exporters publish the same tick, the
@@ -21,7 +22,7 @@ func TestTicksAreDeduplicated(t *testing.T) {
 	t.Parallel()
 	const inbox = "_INBOX_exporter"
 	publish, subscribe := Permissions(API{}, streamName, inbox)
-	n, _ := serveWithConfig(t, fmt.Sprintf(`authorization { users: [ { user: admin, password: secret }
+	n := natstest.StartWithConfig(t, fmt.Sprintf(`authorization { users: [ { user: admin, password: secret }
 		{ user: ticking, password: secret, permissions { publish: { allow: [%s] }, subscribe: { allow: [%[2]s] } } }
 		{ user: reading, password: secret, permissions { publish: { allow: [%[3]s] }, subscribe: { allow: [%[2]s] } } } ] }`,
 		quoted(append(publish, TickSubject([]string{"bot.events.>"}))), quoted(subscribe), quoted(publish)))

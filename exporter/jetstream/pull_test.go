@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
@@ -34,7 +35,7 @@ func dropMessage(t *testing.T, r *reader) {
 func TestLostMessageIsDetectedAndReadAgain(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
@@ -60,7 +61,7 @@ func TestLostMessageIsDetectedAndReadAgain(t *testing.T) {
 func TestSilentConsumerIsDetected(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
@@ -76,7 +77,7 @@ func TestSilentConsumerIsDetected(t *testing.T) {
 func TestSlowReaderGetsAllMessagesInOrder(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	const n = 3 * pullBatch
 	publish(t, nc, 0, n)
@@ -97,7 +98,7 @@ func TestSlowReaderGetsAllMessagesInOrder(t *testing.T) {
 
 func TestPullerHandlesStatusAndSequenceErrors(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	for name, c := range map[string]struct {
 		header nats.Header

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 func TestReadingResumesAfterPurgedMessages(t *testing.T) {
@@ -38,7 +39,7 @@ func TestReadingResumesAfterPurgedMessages(t *testing.T) {
 
 func TestConsumerRespectsStreamInactiveThreshold(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc, func(c *jetstream.StreamConfig) { c.ConsumerLimits.InactiveThreshold = 10 * time.Minute })
 	r := newReader(t, nc)
 	require.NoError(t, r.open(t.Context()))
@@ -54,7 +55,7 @@ func TestConsumerRespectsStreamInactiveThreshold(t *testing.T) {
 func TestPullRespectsServerBatchLimit(t *testing.T) {
 	t.Parallel()
 	for _, limit := range []int{1, 100} {
-		nc := client(t, serve(t, func(o *server.Options) { o.JetStreamLimits.MaxRequestBatch = limit }))
+		nc := client(t, natstest.Start(t, func(o *server.Options) { o.JetStreamLimits.MaxRequestBatch = limit }))
 		create(t, nc)
 		n := 5 * limit
 		publish(t, nc, 0, n)
@@ -68,7 +69,7 @@ func TestPullRespectsServerBatchLimit(t *testing.T) {
 func TestDeletedMessagesAreSkipped(t *testing.T) {
 	t.Parallel()
 	for _, direct := range []bool{true, false} {
-		nc := client(t, serve(t))
+		nc := client(t, natstest.Start(t))
 		s := create(t, nc, func(c *jetstream.StreamConfig) { c.AllowDirect = direct })
 		publish(t, nc, 0, 10)
 		for _, seq := range []uint64{4, 5, 10} {
@@ -92,7 +93,7 @@ func TestDeleteMarkersAreSkipped(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
 	const ttl = 5 * time.Second // TTL of the message, and then of its marker
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc, func(c *jetstream.StreamConfig) {
 		c.AllowMsgTTL, c.SubjectDeleteMarkerTTL = true, ttl // messages live at least as long as markers
 	})
@@ -115,7 +116,7 @@ func TestDeleteMarkersAreSkipped(t *testing.T) {
 // marker, but also has a payload.
 func TestRollupMessageIsDelivered(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc, func(c *jetstream.StreamConfig) { c.AllowRollup = true })
 	publish(t, nc, 0, 10)
 	r := newReader(t, nc)
@@ -138,7 +139,7 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
 	t.Run("largest legal message", func(t *testing.T) {
-		nc := client(t, serve(t, func(o *server.Options) { o.MaxPayload = 16 << 20 }))
+		nc := client(t, natstest.Start(t, func(o *server.Options) { o.MaxPayload = 16 << 20 }))
 		create(t, nc, func(c *jetstream.StreamConfig) { c.MaxMsgSize = -1 })
 		large := make([]byte, nc.MaxPayload())
 		for i := range 3 {
@@ -154,15 +155,15 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 		require.Zero(t, r.source.pull.minBytes, "no request had to be enlarged")
 	})
 	t.Run("larger than the current max_payload", func(t *testing.T) {
-		n := serve(t, func(o *server.Options) { o.MaxPayload = 20 << 20 })
+		n := natstest.Start(t, func(o *server.Options) { o.MaxPayload = 20 << 20 })
 		nc := client(t, n)
 		create(t, nc, func(c *jetstream.StreamConfig) { c.MaxMsgSize = -1 })
 		publish(t, nc, 0, 1)
 		_, err := api(t, nc).Publish(t.Context(), subject, make([]byte, 20<<20))
 		require.NoError(t, err)
 		publish(t, nc, 1, 1)
-		n.opts.MaxPayload = 1 << 20
-		n.restart()
+		n.Options.MaxPayload = 1 << 20
+		n.Restart()
 		waitReachable(t, nc)
 		r := newReader(t, nc)
 		r.readUntil(3)
@@ -171,7 +172,7 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 	})
 	// The server sends no status message if a request's byte limit is reached exactly.
 	t.Run("equal sizes that fill requests", func(t *testing.T) {
-		nc := client(t, serve(t))
+		nc := client(t, natstest.Start(t))
 		create(t, nc)
 		const size = pullBytes / pullBatch
 		const n = 2 * pullBatch
@@ -200,7 +201,7 @@ func TestMessagesOfAnySizeAreDelivered(t *testing.T) {
 func TestScheduledMessageIsDeliveredOnce(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc, func(c *jetstream.StreamConfig) { c.AllowMsgSchedules = true })
 	js := api(t, nc)
 	schedule := func(due time.Time) {
@@ -225,7 +226,7 @@ func TestScheduledMessageIsDeliveredOnce(t *testing.T) {
 // verifying the stream.
 func TestServerHeadersInStoredMessagesAreHarmless(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	_, err := api(t, nc).CreateStream(t.Context(), jetstream.StreamConfig{
 		Name: "FRONT", Subjects: []string{"front.>"}, RePublish: &jetstream.RePublish{Source: "front.>", Destination: "bot.events.>"},

@@ -12,12 +12,13 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // Peek returns the next message that matches the filter and has not been deleted.
 func TestPeekReturnsNextMatchingMessage(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc, func(c *jetstream.StreamConfig) { c.Subjects = []string{"bot.events.>", "bot.other"} })
 	js := api(t, nc)
 	for i, subject := range []string{"bot.events.a", "bot.other", "bot.events.b", "bot.other", "bot.events.c", "bot.other", "bot.other"} {
@@ -81,7 +82,7 @@ func TestPeekTrustsOnlyStableLeader(t *testing.T) {
 				testutil.Slow(t)
 			}
 			t.Parallel()
-			nc := client(t, serve(t, func(o *server.Options) { o.JetStream = false }))
+			nc := client(t, natstest.Start(t, func(o *server.Options) { o.JetStream = false }))
 			var infos, leader []*nats.Msg
 			for _, s := range c.infos {
 				infos = append(infos, &nats.Msg{Data: []byte(s)})

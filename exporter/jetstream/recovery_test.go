@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // requireNextFails reads until Next fails. It checks that the error is one of the wanted errors,
@@ -32,7 +33,7 @@ func requireNextFails(t *testing.T, r *reader, want ...error) {
 func TestReadingResumesAfterServerRestart(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	n := serve(t)
+	n := natstest.Start(t)
 	nc := client(t, n)
 	create(t, nc)
 	r := newReader(t, nc)
@@ -40,7 +41,7 @@ func TestReadingResumesAfterServerRestart(t *testing.T) {
 	for i := range restarts {
 		publish(t, nc, i*each, each)
 		r.readUntil(uint64(i*each + each/2)) // stop in the middle of the new messages
-		n.restart()
+		n.Restart()
 		waitReachable(t, nc)
 	}
 	r.readUntil(uint64(restarts * each))
@@ -50,7 +51,7 @@ func TestReadingResumesAfterServerRestart(t *testing.T) {
 func TestSourceReportsServerOutage(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	n := serve(t)
+	n := natstest.Start(t)
 	nc := client(t, n)
 	create(t, nc)
 	publish(t, nc, 0, 10)
@@ -70,7 +71,7 @@ func TestSourceReportsServerOutage(t *testing.T) {
 	_, err = r.source.Check(t.Context(), r.at)
 	require.ErrorIs(t, err, ErrNotConnected)
 
-	n.start()
+	n.Restart()
 	r.source.timing = longTiming
 	r.readUntil(10)
 	require.NoError(t, r.open(t.Context()))

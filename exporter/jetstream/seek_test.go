@@ -6,10 +6,12 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 func TestSeqBeforeSkipsNoMessageAfterDeletions(t *testing.T) {
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc, func(c *jetstream.StreamConfig) { c.MaxConsumers, c.DenyDelete = 1, false })
 	publish(t, nc, 0, 40)
 	stored := map[uint64]time.Time{}

@@ -7,11 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 func TestTicksDoNotDisplaceTheLastEvents(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	source, at := newSource(t, nc, "bot.events.>"), time.Now()
 	for i, ticks := range []int{0, 2, 0, 1, 30} { // the events get the sequence numbers 1, 2, 5, 6 and 8

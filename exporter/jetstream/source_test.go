@@ -16,12 +16,13 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestAllMessagesAreReadInOrder(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	create(t, nc)
 	const n = 3 * pullBatch
 	publish(t, nc, 0, n)
@@ -38,7 +39,7 @@ func TestAllMessagesAreReadInOrder(t *testing.T) {
 
 func TestBatchesAreBoundedByCountAndBytes(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc)
 	msg := func(i int) *stream.Message {
 		m, err := s.GetMsg(t.Context(), uint64(i))
@@ -129,7 +130,7 @@ func appliedAt(t *testing.T, nc *nats.Conn, seq uint64) stream.Applied {
 
 func TestCloseDeletesConsumer(t *testing.T) {
 	t.Parallel()
-	n := serve(t)
+	n := natstest.Start(t)
 	nc := client(t, n)
 	s := create(t, nc)
 	r := newReader(t, nc)
@@ -158,7 +159,7 @@ func TestCloseDeletesConsumer(t *testing.T) {
 func TestReadLastFollowsStreamAndCleansUp(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc)
 	publish(t, nc, 0, 1200)
 	options := Options{Stream: streamName, Subjects: []string{"bot.events.>"}}
@@ -203,7 +204,7 @@ func TestReadLastFollowsStreamAndCleansUp(t *testing.T) {
 // process must not have to wait for that consumer to expire.
 func TestLeftoverConsumerIsDeleted(t *testing.T) {
 	t.Parallel()
-	n, _ := serveWithConfig(t, fmt.Sprintf("accounts { A { users: [ { user: a, password: secret } ], jetstream: { max_consumers: %d } } }", 1))
+	n := natstest.StartWithConfig(t, fmt.Sprintf("accounts { A { users: [ { user: a, password: secret } ], jetstream: { max_consumers: %d } } }", 1))
 	secret := writeFile(t, "secret", "secret")
 	connect := func() *nats.Conn { return dial(t, Config{URLs: []string{n.URL()}, User: "a", PasswordFile: secret}) }
 	s := create(t, connect())
@@ -231,7 +232,7 @@ func TestLeftoverConsumerIsDeleted(t *testing.T) {
 // leaks nothing.
 func TestReopeningLeaksNothing(t *testing.T) {
 	testutil.Slow(t)
-	n := serve(t)
+	n := natstest.Start(t)
 	nc := client(t, n)
 	handle := create(t, nc, func(c *jetstream.StreamConfig) { c.MaxConsumers = 1 })
 	publish(t, nc, 0, 10)

@@ -7,11 +7,12 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 func TestShorterRetentionSparesUnsavedMessages(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	_, err := LookUpRetention(t.Context(), nc, API{}, streamName)
 	require.ErrorIs(t, err, stream.ErrNoStream)
 	_, err = EnsureStream(t.Context(), nc, StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}})
@@ -39,7 +40,7 @@ func TestShorterRetentionSparesUnsavedMessages(t *testing.T) {
 
 func TestSmallerSizeLimitSparesUnsavedMessages(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	_, err := EnsureStream(t.Context(), nc, StreamSettings{Name: streamName, Subjects: []string{"bot.events.>"}})
 	require.NoError(t, err)
 	for range 40 {

@@ -6,6 +6,8 @@ import (
 
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 func TestCanonicalRemovesRedundantSubjects(t *testing.T) {
@@ -132,7 +134,7 @@ func TestPossibleSubjectsIncludeOrigins(t *testing.T) {
 
 func TestFilterSelectsMessages(t *testing.T) {
 	t.Parallel()
-	nc := client(t, serve(t))
+	nc := client(t, natstest.Start(t))
 	s := create(t, nc)
 	js := api(t, nc)
 	for _, subject := range []string{"bot.events.a", "bot.events.b", "bot.events.a", "bot.events.c.d", "bot.events.b"} {

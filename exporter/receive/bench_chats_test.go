@@ -16,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -121,9 +122,9 @@ type installation struct {
 }
 
 func startInstallation(b *testing.B, receivers int) *installation {
-	server := proctest.Start(b, exec.Command(proctest.Tool(b, "NATS_SERVER"), "-js", "-a", "127.0.0.1", "-p", "-1", "-sd", b.TempDir()))
-	in := &installation{b: b, nats: &proctest.Server{Process: server}}
-	url := "nats://" + server.Find(regexp.MustCompile(`Listening for client connections on (\S+)`))
+	server := natstest.StartProcess(b)
+	in := &installation{b: b, nats: &proctest.Server{Process: server.Process}}
+	url := server.URL()
 	start := func(args ...string) *proctest.Server {
 		args = append(args, "--nats.url="+url, "--web.listen-address=127.0.0.1:0")
 		s := proctest.Listening(proctest.Start(b, exec.Command(proctest.Program(b), args...)))

@@ -19,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -26,9 +27,7 @@ func TestMain(m *testing.M) {
 	if os.Getenv(decoderEnv) != "" {
 		panic(serveDecoder())
 	}
-	if dir := os.Getenv(natsDirEnv); dir != "" {
-		panic(serveNATS(dir, os.Args[1]))
-	}
+	natstest.RunIfRequested()
 	goleak.VerifyTestMain(m)
 }
 

@@ -18,27 +18,18 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
-
-// natsDirEnv is the environment variable that turns the test binary into a NATS server that syncs
-// every write. Its value is the data directory.
-const natsDirEnv = "RECEIVE_STORING"
-
-func serveNATS(dir, address string) error {
-	_, err := embedded.Start(context.Background(), embedded.Config{Address: address, StoreDir: dir})
-	if err == nil {
-		select {}
-	}
-	return err
-}
 
 // The NATS server is killed repeatedly while clients send 100 events per request and retry failed
 // requests. Every acknowledged event must be stored exactly once.
 func TestAcknowledgedEventsSurviveServerKills(t *testing.T) {
 	testutil.Slow(t)
 	dir, address := t.TempDir(), proctest.Loopback()+":23000"
-	start := func() *proctest.Process { return proctest.Start(t, proctest.Self(natsDirEnv+"="+dir, address)) }
+	start := func() *proctest.Process {
+		return proctest.Start(t, natstest.EmbeddedCommand(t, embedded.Config{Address: address, StoreDir: dir}))
+	}
 	server := start()
 	r := newReceiverOn(receivetest.Connect(t, "nats://"+address), Config{})
 	var acknowledged atomic.Int64

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // simulatedEnd is the end of the simulated streams, which begin five days earlier.
@@ -33,10 +34,8 @@ func storeSimulated(t *testing.T, cfg simulate.Config, changes ...func(time.Time
 	}
 	opts, err := server.ProcessConfigFile("../../../deploy/nats/users.conf")
 	require.NoError(t, err)
-	opts.Host, opts.Port, opts.JetStream, opts.StoreDir, opts.NoSigs = "127.0.0.1", server.RANDOM_PORT, true, t.TempDir(), true
-	broker, err := embedded.StartWithOptions(t.Context(), opts, nil)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, broker.Close()) })
+	opts.JetStream = true
+	broker := natstest.StartWithOptions(t, opts)
 
 	cfg.Seed, cfg.Start, cfg.ChatsPerHour, cfg.Flat, cfg.Punctual = 1, simulatedEnd.AddDate(0, 0, -5), 40, true, true
 	stream := jetstream.StreamConfig{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}, MaxConsumers: 1}

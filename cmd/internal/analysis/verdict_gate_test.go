@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -115,12 +116,8 @@ func TestWaitStopsWithoutAResultWhenCanceled(t *testing.T) {
 // and a broken canary gets first a few chats and then enough.
 func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 	testutil.Slow(t)
-	config := embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
-	server, err := embedded.Start(t.Context(), config)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, server.Close()) })
+	server := natstest.Start(t)
 	url := server.URL()
-	config.Address = strings.TrimPrefix(url, "nats://")
 
 	// The chats function adds n finished chats to the stream. It replaces the stream, because only a
 	// restored stream can have messages from the past.
@@ -155,8 +152,7 @@ func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 		func() { chats("/v1", 600, true) },
 		func() { require.NoError(t, server.Close()) },
 		func() {
-			server, err = embedded.Start(t.Context(), config)
-			require.NoError(t, err)
+			server.Restart()
 			chats("/v2", 10, true)
 		},
 		func() { chats("/v2", 500, false) },
@@ -165,7 +161,7 @@ func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 	app := kingpin.New("bot-exporter", "")
 	cmd := app.Command("verdict", "")
 	g, flags := addGateFlags(cmd), addInputFlags(cmd, "error", cli.AnalysisCommand{Formats: []string{"text"}})
-	_, err = app.Parse([]string{"verdict", "--too-few=wait", "--nats.url=" + url})
+	_, err := app.Parse([]string{"verdict", "--too-few=wait", "--nats.url=" + url})
 	require.NoError(t, err)
 	var progress strings.Builder
 	g.progress = &progress

@@ -14,18 +14,16 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 func TestReplayForAReportIsLimited(t *testing.T) {
 	const events = 10
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
-	require.NoError(t, err)
-	defer server.Close()
+	server := natstest.Embedded(t)
 	nc, err := jetstream.Connect(t.Context(), jetstream.Config{Embedded: server})
 	require.NoError(t, err)
 	defer nc.Close()

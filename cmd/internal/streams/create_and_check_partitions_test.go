@@ -10,7 +10,6 @@ import (
 	"testing"
 	"time"
 
-	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	natsjs "github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
@@ -19,34 +18,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// startServer starts a NATS server named "one", with config appended to its configuration.
-func startServer(t *testing.T, config string) *server.Server {
-	t.Helper()
-	file := filepath.Join(t.TempDir(), "nats.conf")
-	require.NoError(t, os.WriteFile(file, fmt.Appendf(nil, `
-server_name: one
-listen: "%s:-1"
-jetstream { store_dir: %q, max_mem: 64MB, max_file: 1GB }
-%s`, proctest.Loopback(), t.TempDir(), config), 0o600))
-	opts, err := server.ProcessConfigFile(file)
-	require.NoError(t, err)
-	opts.NoSigs, opts.NoLog = true, true
-	s, err := server.NewServer(opts)
-	require.NoError(t, err)
-	s.Start()
-	t.Cleanup(func() {
-		s.Shutdown()
-		s.WaitForShutdown()
-	})
-	require.True(t, s.ReadyForConnections(proctest.Timeout))
-	return s
-}
-
-func configFor(s *server.Server) jetstream.Config {
-	return jetstream.Config{URLs: []string{s.ClientURL()}}
+func configFor(s *natstest.Server) jetstream.Config {
+	return jetstream.Config{URLs: []string{s.URL()}}
 }
 
 func dial(t *testing.T, c jetstream.Config) *nats.Conn {
@@ -125,7 +102,7 @@ func TestCheckReportsMisconfigurationWithoutStoringMessages(t *testing.T) {
 		}, "stream EV_1 has max_age 2592000000000000, but EV_0 has 604800000000000"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := startServer(t, c.mapping)
+			s := natstest.StartWithConfig(t, c.mapping)
 			nc := dial(t, configFor(s))
 			names, err := p.Create(t.Context(), nc)
 			require.NoError(t, err)
@@ -150,7 +127,7 @@ func TestCheckReportsMisconfigurationWithoutStoringMessages(t *testing.T) {
 // may capture events that no exporter counts.
 func TestCheckMentionsOverlappingStreams(t *testing.T) {
 	t.Parallel()
-	s := startServer(t, mapping(t, 2))
+	s := natstest.StartWithConfig(t, mapping(t, 2))
 	nc := dial(t, configFor(s))
 	_, err := partitionsOf(3).Create(t.Context(), nc)
 	require.NoError(t, err)
@@ -166,7 +143,7 @@ func TestCheckMentionsOverlappingStreams(t *testing.T) {
 
 func TestCreateRejectsTakenNamesAndSubjects(t *testing.T) {
 	t.Parallel()
-	nc := dial(t, configFor(startServer(t, "")))
+	nc := dial(t, configFor(natstest.StartWithConfig(t, "")))
 	_, err := partitionsOf(2).Create(t.Context(), nc)
 	require.NoError(t, err)
 	more := partitionsOf(3)
@@ -183,7 +160,7 @@ func TestCreateRejectsTakenNamesAndSubjects(t *testing.T) {
 func TestCheckReportsMissingPublishPermission(t *testing.T) {
 	testutil.Slow(t)
 	t.Parallel()
-	s := startServer(t, `authorization { users: [ { user: admin, password: secret, permissions { publish: ["$JS.API.>"], subscribe: [">"] } } ] }`)
+	s := natstest.StartWithConfig(t, `authorization { users: [ { user: admin, password: secret, permissions { publish: ["$JS.API.>"], subscribe: [">"] } } ] }`)
 	to := configFor(s)
 	to.User, to.PasswordFile = "admin", filepath.Join(t.TempDir(), "secret")
 	require.NoError(t, os.WriteFile(to.PasswordFile, []byte("secret"), 0o600))
@@ -199,12 +176,12 @@ func TestCheckReportsMissingPublishPermission(t *testing.T) {
 // connect to those servers.
 func TestCheckNamesUncheckedReplicaServers(t *testing.T) {
 	t.Parallel()
-	backend := dial(t, configFor(startServer(t, "")))
+	backend := dial(t, configFor(natstest.StartWithConfig(t, "")))
 	_, err := partitionsOf(1).Create(t.Context(), backend)
 	require.NoError(t, err)
 	// This server has JetStream disabled. A subscriber answers its API requests as if it were the
 	// leader of a three-server cluster.
-	s := startServer(t, mapping(t, 1)+"\njetstream: false")
+	s := natstest.StartWithConfig(t, mapping(t, 1)+"\njetstream: false")
 	for prefix, fatal := range map[string]bool{"": true, "CLUSTER": false} {
 		t.Run("prefix="+prefix, func(t *testing.T) {
 			api := cmp.Or(prefix, "$JS.API") + "."
@@ -239,10 +216,10 @@ func TestCheckAtLeafNodeNeedsNoMappingOnHub(t *testing.T) {
 	domain := func(name string) string {
 		return fmt.Sprintf("server_name: %s\njetstream { domain: %[1]s, store_dir: %q, max_mem: 64MB, max_file: 1GB }\n", name, t.TempDir())
 	}
-	hub := startServer(t, domain("hub")+fmt.Sprintf(`leafnodes { listen: "%s:-1" }`, proctest.Loopback()))
-	info, err := hub.Varz(nil)
+	hub := natstest.StartWithConfig(t, domain("hub")+fmt.Sprintf(`leafnodes { listen: "%s:-1" }`, proctest.Loopback()))
+	info, err := hub.NATS().Varz(nil)
 	require.NoError(t, err)
-	leaf := startServer(t, domain("leaf")+fmt.Sprintf(`leafnodes { remotes: [{ url: "nats-leaf://%s:%d" }] }`, proctest.Loopback(), info.LeafNode.Port))
+	leaf := natstest.StartWithConfig(t, domain("leaf")+fmt.Sprintf(`leafnodes { remotes: [{ url: "nats-leaf://%s:%d" }] }`, proctest.Loopback(), info.LeafNode.Port))
 	nc := dial(t, configFor(leaf))
 	p := partitionsOf(1)
 	p.Template.API.Domain = "hub"

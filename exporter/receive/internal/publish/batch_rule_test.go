@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -63,24 +64,20 @@ func TestBatchesNeedPermissionToReadStreamConfiguration(t *testing.T) {
 	publisher := func(name string, subjects ...string) *natsserver.User {
 		return &natsserver.User{Username: name, Permissions: &natsserver.Permissions{Publish: &natsserver.SubjectPermission{Allow: subjects}}}
 	}
-	broker, err := natsserver.NewServer(&natsserver.Options{
-		Host: "127.0.0.1", Port: natsserver.RANDOM_PORT, NoSigs: true, NoLog: true, JetStream: true, StoreDir: t.TempDir(), NoAuthUser: "admin",
-		Users: []*natsserver.User{
+	broker := natstest.Start(t, func(o *natsserver.Options) {
+		o.NoAuthUser = "admin"
+		o.Users = []*natsserver.User{
 			{Username: "admin"}, publisher("denied", "bot.events.>"), publisher("permitted", "bot.events.>", "$JS.API.STREAM.INFO.BOT_EVENTS"),
-		},
+		}
 	})
-	require.NoError(t, err)
-	broker.Start()
-	t.Cleanup(func() { broker.Shutdown(); broker.WaitForShutdown() })
-	require.True(t, broker.ReadyForConnections(proctest.Timeout))
-	r := receivetest.Connect(t, broker.ClientURL())
+	r := receivetest.Connect(t, broker.URL())
 
 	for user, want := range map[string]struct {
 		batches  bool
 		logLines int
 	}{"denied": {false, 1}, "permitted": {true, 0}} {
 		t.Run(user, func(t *testing.T) {
-			nc, err := nats.Connect(broker.ClientURL(), nats.UserInfo(user, ""), nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {}))
+			nc, err := nats.Connect(broker.URL(), nats.UserInfo(user, ""), nats.ErrorHandler(func(*nats.Conn, *nats.Subscription, error) {}))
 			require.NoError(t, err)
 			defer nc.Close()
 			p := newPublisher(t, nc)

@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
@@ -30,13 +31,10 @@ func Start(t testing.TB) Broker {
 	return StartWith(t, embedded.Config{NoSync: true})
 }
 
-// StartWith is like Start, but uses the given server settings. It chooses the address and the data directory itself.
+// StartWith is like Start, but uses the given server settings.
 func StartWith(t testing.TB, c embedded.Config) Broker {
 	t.Helper()
-	c.Address, c.StoreDir = "127.0.0.1:0", t.TempDir()
-	server, err := embedded.Start(t.Context(), c)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, server.Close()) })
+	server := natstest.EmbeddedWith(t, c)
 	b := Connect(t, server.URL())
 	b.Server = server
 	return b

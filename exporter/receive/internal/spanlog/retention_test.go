@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -142,16 +143,13 @@ func TestSpanStreamOnASeparateServerGetsOnlyAWarning(t *testing.T) {
 
 func TestSpansAreStoredWithoutPermissionToInspectTheEventStream(t *testing.T) {
 	user := &server.User{Username: "bot"}
-	options := &server.Options{
-		Host: proctest.Loopback(), Port: server.RANDOM_PORT, NoSigs: true, JetStream: true, StoreDir: t.TempDir(),
-		Users: []*server.User{user}, NoAuthUser: "bot",
-	}
-	broker, err := embedded.StartWithOptions(t.Context(), options.Clone(), nil)
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, broker.Close()) })
+	broker := natstest.Start(t, func(o *server.Options) {
+		o.Users = []*server.User{user}
+		o.NoAuthUser = "bot"
+	})
 	r := newReceiver(receivetest.Connect(t, broker.URL()))
 	user.Permissions = &server.Permissions{Publish: &server.SubjectPermission{Deny: []string{"$JS.API.STREAM.INFO.BOT_EVENTS"}}}
-	require.NoError(t, broker.NATS().ReloadOptions(options))
+	require.NoError(t, broker.NATS().ReloadOptions(broker.Options))
 	log := r.captureLog()
 
 	r.sendTurn("shop")
