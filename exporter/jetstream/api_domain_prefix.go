@@ -17,7 +17,7 @@ type API struct {
 }
 
 func (a API) check() error {
-	plain := func(s string) bool { return s == "" || validSubject(s) && !strings.ContainsAny(s, "*>") }
+	plain := func(s string) bool { return s == "" || literalSubject(s) }
 	switch {
 	case !plain(a.Domain) || strings.Contains(a.Domain, "."):
 		return fmt.Errorf("invalid --nats.jetstream-domain %q: expected a single word such as hub", a.Domain)

@@ -135,7 +135,7 @@ func (c *Config) check() error {
 	case (c.CertFile == "") != (c.KeyFile == ""):
 		return errors.New("incomplete NATS TLS settings: set both the client certificate and its key, or neither")
 	}
-	if c.InboxPrefix != "" && (!validSubject(c.InboxPrefix) || strings.ContainsAny(c.InboxPrefix, "*>")) {
+	if c.InboxPrefix != "" && !literalSubject(c.InboxPrefix) {
 		return fmt.Errorf("invalid NATS inbox prefix %q: expected a subject without wildcards, such as _INBOX_exporter", c.InboxPrefix)
 	}
 	for _, raw := range c.URLs {
@@ -283,7 +283,8 @@ const UnreachableRemedy = "check that NATS (or the exporter that embeds it) is r
 // connectionRemedy returns advice for the cause of a failed connection. The cause may be nil.
 func connectionRemedy(cause error) string {
 	var op *net.OpError
-	if cause == nil || errors.Is(cause, nats.ErrNoServers) || errors.As(cause, &op) && op.Op == "dial" {
+	dialFailed := errors.As(cause, &op) && op.Op == "dial"
+	if cause == nil || errors.Is(cause, nats.ErrNoServers) || dialFailed {
 		return UnreachableRemedy
 	}
 	return "check --nats.url, the NATS credentials and the TLS flags"
@@ -320,6 +321,5 @@ func parseURL(raw string) (*url.URL, error) {
 }
 
 func isLoopback(host string) bool {
-	ip := net.ParseIP(host)
-	return host == "localhost" || ip != nil && ip.IsLoopback()
+	return host == "localhost" || net.ParseIP(host).IsLoopback()
 }

@@ -56,7 +56,8 @@ func (s *Source) createConsumer(ctx context.Context, verified *verifiedStream, a
 		p.abandon()
 		return nil, err
 	}
-	p.pending, p.batchSize = c.CachedInfo().NumPending, batchLimit(c, pullBatch)
+	p.pending = c.CachedInfo().NumPending
+	p.batchSize = batchLimit(c, pullBatch)
 	s.opts.StaleConsumer = ""
 	return p, nil
 }
@@ -145,19 +146,21 @@ func deliveryPrefix(reply string) string {
 // subject, such as "1.22.3.1795354223411000001.5". It runs for every message, so it avoids
 // allocations.
 func parseDelivery(numbers string) (d delivery, ok bool) {
+	const maxDigits = 19 // any number of this length fits in a uint64
 	var v [5]uint64
 	at := 0
 	for i := range v {
 		start := at
 		for at < len(numbers) && numbers[at] != '.' {
 			c := numbers[at] - '0'
-			if c > 9 || at-start >= 19 { // any number of 19 digits fits in a uint64
+			if c > 9 || at-start >= maxDigits {
 				return d, false
 			}
 			v[i] = v[i]*10 + uint64(c)
 			at++
 		}
-		if at == start || i < len(v)-1 && at == len(numbers) {
+		endsEarly := i < len(v)-1 && at == len(numbers)
+		if at == start || endsEarly {
 			return d, false
 		}
 		at++ // skip the dot

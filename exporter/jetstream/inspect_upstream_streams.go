@@ -191,6 +191,7 @@ func (o *origin) update(current *leaderInfo, upstream *jetstream.StreamInfo, at 
 // from an earlier stream of the same name. The function checks the mirror's first message and the
 // last message that the exporter counted.
 func predatesOrigin(current *leaderInfo, upstream *jetstream.StreamInfo, at stream.Position) bool {
-	first := current.State.FirstTime
-	return current.State.Msgs > 0 && first.Before(upstream.Created) || at.Seq > 0 && time.Unix(0, at.Time).Before(upstream.Created)
+	firstIsOlder := current.State.Msgs > 0 && current.State.FirstTime.Before(upstream.Created)
+	countedIsOlder := at.Seq > 0 && time.Unix(0, at.Time).Before(upstream.Created)
+	return firstIsOlder || countedIsOlder
 }

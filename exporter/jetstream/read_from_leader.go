@@ -16,11 +16,11 @@ import (
 // position. A server that is cut off from its cluster could answer with stale data, so Peek checks
 // before and after the request that the leader is unchanged and has a quorum.
 func (s *Source) Peek(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
-	m, info, err := s.ahead(ctx, at)
+	m, info, err := s.peek(ctx, at)
 	return m, info, s.outage.record(s.explain(err), s.timing.outage)
 }
 
-func (s *Source) ahead(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
+func (s *Source) peek(ctx context.Context, at stream.Position) (*stream.Message, stream.Info, error) {
 	before, err := s.info(ctx)
 	switch {
 	case err != nil:

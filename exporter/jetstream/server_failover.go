@@ -37,7 +37,8 @@ func (o *outage) record(err error, limit time.Duration) error {
 		errors.Is(err, nats.ErrConnectionClosed), errors.Is(err, context.Canceled):
 		o.since = time.Time{}
 	case o.since.IsZero(), o.receivedAtStart != o.received.Load():
-		o.since, o.receivedAtStart = time.Now(), o.received.Load()
+		o.since = time.Now()
+		o.receivedAtStart = o.received.Load()
 	case time.Since(o.since) > limit && o.hasOtherServers():
 		o.since = time.Time{}
 		return errors.Join(err, o.nc.ForceReconnect())

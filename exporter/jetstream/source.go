@@ -45,9 +45,10 @@ type Options struct {
 // Check validates the options without contacting a server.
 func (o *Options) Check() error {
 	// These are the server's rules for stream names.
-	if o.Stream == "" || len(o.Stream) > maxNameLen || strings.ContainsFunc(o.Stream, func(c rune) bool {
+	forbidden := func(c rune) bool {
 		return unicode.IsSpace(c) || unicode.IsControl(c) || strings.ContainsRune(`.*>/\`, c)
-	}) {
+	}
+	if o.Stream == "" || len(o.Stream) > maxNameLen || strings.ContainsFunc(o.Stream, forbidden) {
 		return fmt.Errorf("invalid --nats.stream %q: expected a name of 1 to %d bytes without whitespace, dots, slashes, * or >",
 			o.Stream, maxNameLen)
 	}

@@ -66,9 +66,6 @@ var ErrUnsavedMessages = errors.New("the new limit could delete events that are 
 // ErrLimitTooLarge indicates that the server has no room for a stream's size limit.
 var ErrLimitTooLarge = errors.New("the stream's size limit is larger than the storage that the NATS server has for it")
 
-// codeLimitTooLarge is the JetStream error code for ErrLimitTooLarge.
-const codeLimitTooLarge jetstream.ErrorCode = 10047
-
 // Set changes the stream's retention, which makes NATS delete older messages at once. The argument
 // saved is the position of the newest checkpoint. Set returns ErrUnsavedMessages instead of putting
 // the messages after that position at risk.
@@ -80,11 +77,13 @@ func (r Retention) Set(ctx context.Context, maxAge time.Duration, saved stream.P
 	}
 	shorter := config.MaxAge == 0 || maxAge < config.MaxAge
 	oldestUnsaved := time.Unix(0, max(saved.Time, state.FirstTime.UnixNano()))
+	hasUnsaved := state.Msgs > 0 && state.LastSeq != saved.Seq
 	// Half of the retention is left as time for the exporter to catch up.
-	if shorter && state.Msgs > 0 && state.LastSeq != saved.Seq && time.Since(oldestUnsaved) > maxAge/2 {
+	if shorter && hasUnsaved && time.Since(oldestUnsaved) > maxAge/2 {
 		return ErrUnsavedMessages
 	}
-	config.MaxAge, config.Duplicates = maxAge, min(config.Duplicates, maxAge) // NATS rejects a longer duplicate window
+	config.MaxAge = maxAge
+	config.Duplicates = min(config.Duplicates, maxAge) // NATS rejects a longer duplicate window
 	return r.update(ctx, config)
 }
 
@@ -142,7 +141,7 @@ func (r Retention) update(ctx context.Context, config jetstream.StreamConfig) er
 	defer cancel()
 	_, err := r.js.UpdateStream(ctx, config)
 	var apiErr *jetstream.APIError
-	if errors.As(err, &apiErr) && apiErr.ErrorCode == codeLimitTooLarge {
+	if errors.As(err, &apiErr) && apiErr.ErrorCode == codeNoStorage {
 		err = ErrLimitTooLarge
 	}
 	if err != nil {

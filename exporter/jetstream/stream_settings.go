@@ -205,12 +205,12 @@ func (s StreamSettings) Config() jetstream.StreamConfig {
 // without it.
 type compatClient struct{ jetstream.JetStream }
 
-func (l compatClient) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
-	created, err := l.JetStream.CreateStream(ctx, c)
+func (client compatClient) CreateStream(ctx context.Context, c jetstream.StreamConfig) (jetstream.Stream, error) {
+	created, err := client.JetStream.CreateStream(ctx, c)
 	var apiErr *jetstream.APIError
 	if errors.As(err, &apiErr) && apiErr.ErrorCode == codeInvalid {
 		c.AllowAtomicPublish = false
-		return l.JetStream.CreateStream(ctx, c)
+		return client.JetStream.CreateStream(ctx, c)
 	}
 	return created, err
 }

@@ -47,11 +47,14 @@ func consumerFilter(filter []string, c *jetstream.StreamConfig) []string {
 // covers reports whether the filter matches every subject that the stream can hold. Messages copied
 // from other streams are assumed to have arbitrary subjects.
 func covers(filter []string, c *jetstream.StreamConfig) bool {
-	return len(filter) == 0 || !HasSources(c) && len(c.Subjects) > 0 && coversAll(filter, StoredSubjects(c))
+	if len(filter) == 0 {
+		return true
+	}
+	return !HasSources(c) && len(c.Subjects) > 0 && coversAll(filter, StoredSubjects(c))
 }
 
 func coversAll(filter, subjects []string) bool {
-	return len(filter) == 0 || !slices.ContainsFunc(subjects, func(s string) bool {
+	return !slices.ContainsFunc(subjects, func(s string) bool {
 		return !slices.ContainsFunc(filter, func(f string) bool { return subset(s, f) })
 	})
 }
@@ -170,7 +173,7 @@ func destinationPattern(destination string) string {
 // sameFilter reports whether two subject filters are known to select the same messages. This is the
 // case if they are equal, or if both match the whole stream.
 func sameFilter(a, b []string, c *jetstream.StreamConfig) bool {
-	return slices.Equal(a, b) || covers(a, c) && covers(b, c)
+	return slices.Equal(a, b) || (covers(a, c) && covers(b, c))
 }
 
 // matches reports whether the filter matches the subject. An empty filter matches everything.
@@ -196,3 +199,6 @@ func validSubject(s string) bool {
 		return len(token) > 1 && strings.ContainsAny(token, "*>")
 	})
 }
+
+// literalSubject reports whether s is a valid subject without wildcards.
+func literalSubject(s string) bool { return validSubject(s) && !strings.ContainsAny(s, "*>") }

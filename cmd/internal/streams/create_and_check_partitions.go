@@ -36,7 +36,8 @@ func (p *Partitions) partitionAt(i int) partition.Partition {
 func (p *Partitions) Streams() (list []*jetstream.StreamSettings) {
 	for i := range p.Count {
 		s := p.Template
-		s.Name, s.Subjects = p.partitionAt(i).Stream(s.Name), []string{p.partitionAt(i).Subjects()}
+		s.Name = p.partitionAt(i).Stream(s.Name)
+		s.Subjects = []string{p.partitionAt(i).Subjects()}
 		list = append(list, &s)
 	}
 	return list
@@ -214,6 +215,9 @@ func validate(c *natsjs.StreamConfig, want jetstream.StreamSettings) (found []Fi
 // chance.
 const minProbes = 16
 
+// probesPerPartition raises the number of sample subjects if there are many partitions.
+const probesPerPartition = 4
+
 // maxInferredCount is the largest partition count that inferPartitionCount tries.
 const maxInferredCount = 1024
 
@@ -252,7 +256,7 @@ func (p *Partitions) probe(ctx context.Context, nc *nats.Conn, published string)
 	// For each sample subject, record the partition that the server chose. The key is the subject's
 	// last token, which stands for a user.
 	indexes := map[string]int{}
-	for i := range max(minProbes, 4*p.Count) {
+	for i := range max(minProbes, probesPerPartition*p.Count) {
 		key := strconv.Itoa(i)
 		subject := bot + "." + channel + "." + key
 		to, server, err := traceMapping(ctx, nc, published+subject)
@@ -266,7 +270,8 @@ func (p *Partitions) probe(ctx context.Context, nc *nats.Conn, published string)
 		if at, err := strconv.Atoi(token); err == nil {
 			indexes[key] = at
 		}
-		if want := fmt.Sprintf("%s.%d.%s", p.Prefix, partition.Of(p.Count, bot, channel, key), subject); to != want && problem == "" {
+		want := fmt.Sprintf("%s.%d.%s", p.Prefix, partition.Of(p.Count, bot, channel, key), subject)
+		if to != want && problem == "" {
 			problem = fmt.Sprintf("server %s maps %s to %s instead of %s", server, published+subject, to, want)
 		}
 	}

@@ -36,9 +36,10 @@ func (e *Server) supervise(ctx context.Context, c Config) {
 		s := e.NATS()
 		down := e.restartFailed.Load()
 		reason := writeError(s)
+		stopped := down || reason != ""
 		switch {
-		case (down || reason != "") && checkWritable(c.StoreDir) == nil:
-		case !down && reason == "" && atLimit(s) && measureSpace(c.StoreDir).grown(c.space):
+		case stopped && checkWritable(c.StoreDir) == nil:
+		case !stopped && atLimit(s) && measureSpace(c.StoreDir).grown(c.space):
 			reason = "the storage limit was reached, but more disk space is now available"
 		default:
 			continue
@@ -90,32 +91,34 @@ func checkWritable(dir string) error {
 // diskSpace is the size of a directory's files and the free space on its file system, in bytes.
 type diskSpace struct{ used, free int64 }
 
-func measureSpace(dir string) (r diskSpace) {
+func measureSpace(dir string) (space diskSpace) {
 	_ = filepath.WalkDir(dir, func(_ string, f fs.DirEntry, err error) error {
 		if err != nil || f.Name() == reserveName { // messages must not count on the reserved space
 			return nil
 		}
 		if info, err := f.Info(); err == nil && info.Mode().IsRegular() {
-			r.used += info.Size()
+			space.used += info.Size()
 		}
 		return nil
 	})
 	var err error
-	if r.free, err = storage.FreeSpace(dir); err != nil {
-		r.free = assumedFreeSpace
+	if space.free, err = storage.FreeSpace(dir); err != nil {
+		space.free = assumedFreeSpace
 	}
-	return r
+	return space
 }
 
 // limit returns how many bytes the NATS server may store. Like the NATS default, it is three
 // quarters of the used and free space together. It is raised if necessary, so that the server can
 // always use at least half of the free space.
-func (r diskSpace) limit() int64 { return max((r.used+r.free)/4*3, r.used+r.free/2, 1) }
+func (space diskSpace) limit() int64 {
+	return max((space.used+space.free)/4*3, space.used+space.free/2, 1)
+}
 
 // grown reports whether the space available to the server has grown enough to justify a restart
 // with a higher storage limit. The growth must exceed 1/64 of the earlier space or 1 GiB, whichever
 // is less.
-func (r diskSpace) grown(before diskSpace) bool {
+func (space diskSpace) grown(before diskSpace) bool {
 	was := before.used + before.free
-	return r.used+r.free > was+min(was/64, 1<<30)
+	return space.used+space.free > was+min(was/64, 1<<30)
 }

@@ -159,7 +159,8 @@ func (d *Disk) do(generation int, c *Call, f func() error) error {
 	alive := func() error {
 		d.mu.Lock()
 		defer d.mu.Unlock()
-		if d.dead || generation >= 0 && generation != d.generation {
+		stale := generation >= 0 && generation != d.generation
+		if d.dead || stale {
 			return ErrDead
 		}
 		return f()

@@ -16,7 +16,7 @@ func Value(response, metric string, labels ...string) float64 {
 lines:
 	for line := range strings.Lines(response) {
 		rest, ok := strings.CutPrefix(line, metric)
-		if !ok || rest[0] != '{' && rest[0] != ' ' {
+		if !ok || (rest[0] != '{' && rest[0] != ' ') {
 			continue
 		}
 		for _, l := range labels {

@@ -46,7 +46,7 @@ type stories struct {
 	channel      string
 	key          members
 	user         string
-	clientMode   int // which events report a device or browser: 0 none, 1 all, 2 only the first, otherwise a random few
+	clientMode   int // which events report a device or browser; see reportsClient
 	botMessages  int // counter for the IDs of bot messages
 	userMessages int // counter for the IDs of user messages
 }
@@ -335,10 +335,10 @@ func (s *stories) emit(kind string, more ...member) {
 	if required || afterChat || s.chance(8) {
 		m = append(m, member{"user", quote(s.user)})
 	}
-	if s.clientMode == 1 || s.clientMode == 2 && required || s.clientMode > 2 && s.chance(12) {
+	if s.reportsClient(required) {
 		m = append(m, s.clientFields()...)
-		if s.clientMode == 2 {
-			s.clientMode = 0
+		if s.clientMode == clientOnce {
+			s.clientMode = clientNever
 		}
 	}
 	s.maybeAdd(&m, 10, "topic", s.pick(`"billing"`, `"delivery"`, `"returns"`, `"Returns"`, `""`, "null"))
@@ -400,3 +400,23 @@ func (s *stories) pause() {
 func (s *stories) near(d time.Duration) time.Duration { return d + s.oneOf(-1, 0, 0, 1) }
 
 func (s *stories) oneOf(values ...time.Duration) time.Duration { return values[s.IntN(len(values))] }
+
+// Values of stories.clientMode. Any higher value selects a random few events.
+const (
+	clientNever = iota
+	clientAlways
+	clientOnce
+)
+
+// reportsClient decides whether the next event reports a device or browser.
+func (s *stories) reportsClient(requiresUser bool) bool {
+	switch s.clientMode {
+	case clientNever:
+		return false
+	case clientAlways:
+		return true
+	case clientOnce:
+		return requiresUser
+	}
+	return s.chance(12)
+}

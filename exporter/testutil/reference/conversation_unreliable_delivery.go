@@ -113,7 +113,8 @@ func (s *stories) storedAt(ev storyEvent, outages []outage) time.Time {
 // swapSome swaps some adjacent events.
 func (s *stories) swapSome(sent []delivered) {
 	for i := 1; i < len(sent); i++ {
-		if a, b := &sent[i-1], &sent[i]; s.chance(6) {
+		if s.chance(6) {
+			a, b := &sent[i-1], &sent[i]
 			a.event, b.event = b.event, a.event
 			a.id, b.id = b.id, a.id
 		}

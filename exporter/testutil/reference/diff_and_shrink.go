@@ -18,7 +18,8 @@ func Differences(want, have map[string]float64) []string {
 		w, wanted := want[k]
 		h, had := have[k]
 		name, _, _ := strings.Cut(k, "{")
-		near := h == w || strings.HasSuffix(name, "_sum") && math.Abs(h-w) <= 1e-9*math.Max(1, math.Abs(w))
+		roundedSum := strings.HasSuffix(name, "_sum") && math.Abs(h-w) <= 1e-9*math.Max(1, math.Abs(w))
+		near := h == w || roundedSum
 		switch {
 		case !had:
 			different = append(different, fmt.Sprintf("%s is missing, want %v", k, w))

@@ -56,7 +56,7 @@ func (f *model) touch(key ChatKey, message string) *ratedMessage {
 // Decision: If several messages share an ID, the last message with an agent determines the agent.
 // Resending a message keeps its rating.
 func (f *model) rememberMessage(key ChatKey, ev timedEvent) {
-	if ev.Message == "" || !ev.Reviewable && ev.Agent.ID == "" {
+	if ev.Message == "" || (!ev.Reviewable && ev.Agent.ID == "") {
 		return
 	}
 	m := f.touch(key, ev.Message)

@@ -136,7 +136,8 @@ func (f *model) message(stored time.Time, e *event.Event, reject *event.Reject) 
 func (f *model) moveClock(stored time.Time, e *event.Event) time.Time {
 	jumps := f.started && stored.Sub(f.clock) > f.opt.MaxJump
 	given := timeOf(e)
-	confirmed := f.doubted || given != nil && !isPast(*given, stored, f.opt) && !isFuture(*given, stored, f.opt)
+	plausible := given != nil && !isPast(*given, stored, f.opt) && !isFuture(*given, stored, f.opt)
+	confirmed := f.doubted || plausible
 	f.doubted = jumps && !confirmed
 	switch {
 	case f.doubted:
