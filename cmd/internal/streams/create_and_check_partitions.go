@@ -77,9 +77,17 @@ func subjectMismatch(c *natsjs.StreamConfig, want jetstream.StreamSettings) stri
 	if slices.Equal(have, want.Subjects) && !jetstream.HasSources(c) {
 		return ""
 	}
+	const copied = "messages copied from other streams"
+	stored := strings.Join(have, " ")
+	switch {
+	case stored == "":
+		stored = copied
+	case jetstream.HasSources(c):
+		stored += " and " + copied
+	}
 	return fmt.Sprintf("stream %s stores %s instead of %s; if the stream belongs to another set of partitions, choose a different "+
 		"--nats.stream and --nats.partition-prefix; otherwise, correct the stream's subjects",
-		c.Name, cmp.Or(strings.Join(have, " "), "messages copied from other streams"), want.Subjects[0])
+		c.Name, stored, want.Subjects[0])
 }
 
 // Finding is a problem that Check found.

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -235,4 +236,118 @@ func TestCheckAtLeafNodeNeedsNoMappingOnHub(t *testing.T) {
 	require.NoError(t, err)
 	require.Equal(t, []string{"leaf"}, servers)
 	require.Contains(t, found, Finding{false, "the subject mappings of server hub were not checked; start the server if it is down, or add its address to --nats.url"})
+}
+
+func TestCreateReturnsOnlyNewStreams(t *testing.T) {
+	t.Parallel()
+	nc := dial(t, configFor(natstest.Start(t)))
+	for i, want := range [][]string{{"EV_0", "EV_1"}, {"EV_2"}} {
+		names, err := partitionsOf(2+i).Create(t.Context(), nc)
+		require.NoError(t, err)
+		require.Equal(t, want, names)
+	}
+}
+
+func TestValidateSeparatesFatalFindingsFromAdvice(t *testing.T) {
+	t.Parallel()
+	want := jetstream.StreamSettings{Name: "EV_0", Subjects: []string{"p.0.>"}, Replicas: 3, MaxEventSize: 1000}
+	for text, c := range map[string]struct {
+		change func(*natsjs.StreamConfig)
+		fatal  bool
+	}{
+		"stream EV_0 uses Interest retention":                                     {func(c *natsjs.StreamConfig) { c.Retention = natsjs.InterestPolicy }, true},
+		"stream EV_0 stores messages copied from other streams instead of p.0.>;": {func(c *natsjs.StreamConfig) { c.Subjects = nil }, true},
+		"stream EV_0 stores p.0.> and messages copied from other streams instead of p.0.>;": {
+			func(c *natsjs.StreamConfig) { c.Sources = []*natsjs.StreamSource{{Name: "OTHER"}} }, true,
+		},
+		"stream EV_0: max_msg_size: the stream rejects events larger than 999 bytes": {func(c *natsjs.StreamConfig) { c.MaxMsgSize = 999 }, false},
+	} {
+		config := want.Config()
+		c.change(&config)
+		found := validate(&config, want)
+		require.Len(t, found, 1, text)
+		require.Contains(t, found[0].Text, text)
+		require.Equal(t, c.fatal, found[0].Fatal, text)
+	}
+}
+
+func TestCheckComparesSharedSettingsWithTheFirstPartition(t *testing.T) {
+	t.Parallel()
+	to := configFor(natstest.StartWithConfig(t, mapping(t, 3)))
+	p := partitionsOf(3)
+	for i, s := range p.Streams() {
+		c := s.Config()
+		c.Description = s.Name
+		c.Metadata = map[string]string{"owner": s.Name}
+		c.Placement = &natsjs.Placement{Tags: []string{s.Name}}
+		c.DenyPurge = i != 1
+		c.AllowMsgTTL = i == 2
+		_, err := api(t, dial(t, to)).CreateStream(t.Context(), c)
+		require.NoError(t, err)
+	}
+	require.Equal(t, "stream EV_1 has deny_purge unset, but EV_0 has true; use the same settings for all partitions\n"+
+		"stream EV_2 has allow_msg_ttl true, but EV_0 has unset; use the same settings for all partitions", fatalFindings(t.Context(), t, p, to))
+}
+
+func TestCheckVisitsEveryServerOnce(t *testing.T) {
+	t.Parallel()
+	named := func(name string) string { return natstest.StartWithConfig(t, "server_name: "+name).URL() }
+	to := jetstream.Config{URLs: []string{named("b"), named("a"), named("a")}}
+	servers, found, err := partitionsOf(1).Check(t.Context(), to)
+	require.NoError(t, err)
+	require.Equal(t, []string{"a", "b"}, servers)
+	const unmapped = " has no subject mapping for bot.events.*.*.*; run this command without --check to print the correct mappings, " +
+		"and add them to the bots' account on every server"
+	require.ElementsMatch(t, []Finding{
+		{true, "stream EV_0 is missing; run this command with --create to create it"}, {true, "server a" + unmapped}, {true, "server b" + unmapped},
+	}, found)
+}
+
+func TestCheckFailsIfItCannotReadTheStreams(t *testing.T) {
+	t.Parallel()
+	to := configFor(natstest.StartWithConfig(t, "jetstream: false"))
+	_, _, err := partitionsOf(1).Check(t.Context(), to)
+	require.ErrorContains(t, err, "failed to look up stream EV_0: ")
+	to.User = "bob"
+	_, _, err = partitionsOf(1).Check(t.Context(), to)
+	require.ErrorContains(t, err, "incomplete NATS credentials")
+}
+
+func TestCheckBlamesATimeoutOnTheMissingPermission(t *testing.T) {
+	t.Parallel()
+	for denied, want := range map[string]string{
+		"$JS.API.STREAM.INFO.*": `^\[\] --check requires a NATS user with administrator permissions: .*STREAM.INFO.EV_0`,
+		"$JS.API.STREAM.NAMES":  `^\[\] --check requires a NATS user with administrator permissions: .*STREAM.NAMES`,
+		"bot.events.>":          `{true failed to check the subject mappings of server nats://\S+: trace subject bot.events.bot-exporter.check.0: .*Violation.* and to _INBOX`,
+	} {
+		t.Run(denied, func(t *testing.T) {
+			to := configFor(natstest.StartWithConfig(t, fmt.Sprintf(`no_auth_user: bot
+authorization {users: [{user: bot, password: x, permissions {publish {deny: [%q]}}}]}`, denied)))
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			to.Observer.Failed = func(error) { cancel() } // saves waiting for the timeout
+			_, found, err := partitionsOf(1).Check(ctx, to)
+			require.Regexp(t, want, fmt.Sprint(found, err))
+		})
+	}
+}
+
+func TestPartitionCountIsInferredFromEnoughSamples(t *testing.T) {
+	t.Parallel()
+	for _, c := range []struct{ count, samples, want int }{{1, 16, 1}, {7, 16, 7}, {7, 15, 0}, {1024, 16, 1024}, {1025, 16, 0}} {
+		indexes := map[string]int{}
+		for i := range c.samples {
+			key := strconv.Itoa(i)
+			indexes[key] = partition.Of(c.count, "shop", "web", key)
+		}
+		require.Equal(t, c.want, inferPartitionCount(indexes, "shop", "web"), c)
+	}
+}
+
+func TestProbeShowsTheFirstWrongSubject(t *testing.T) {
+	t.Parallel()
+	nc := dial(t, configFor(natstest.StartWithConfig(t, mappingTo("other.$1.$2.$3"))))
+	problem, err := partitionsOf(1).probe(t.Context(), nc, "bot.events.")
+	require.NoError(t, err)
+	require.Equal(t, "server one maps bot.events.bot-exporter.check.0 to other.bot-exporter.check.0 instead of bot.p.0.bot-exporter.check.0", problem)
 }
