@@ -94,12 +94,14 @@ func TestConnectRejectsInvalidConfig(t *testing.T) {
 		"inbox prefix wildcards": {Config{URLs: []string{"localhost"}, InboxPrefix: "a.>"}, "inbox prefix"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			nc, err := Connect(t.Context(), c.config)
+			_, _, err := c.config.options() // unlike Connect, this dials nothing if a check is broken
 			require.ErrorContains(t, err, c.want, name)
-			require.Nil(t, nc)
 			require.NotContains(t, err.Error(), "hunter2", name)
 		})
 	}
+	nc, err := Dial(t.Context(), Config{URLs: []string{natstest.Start(t).URL()}, User: "bob"})
+	require.ErrorContains(t, err, "set both")
+	require.Nil(t, nc)
 }
 
 func TestAddressWithASemicolonCausesOnlyAWarning(t *testing.T) {
@@ -168,11 +170,10 @@ func TestConnectRetriesUntilServerStarts(t *testing.T) {
 }
 
 func TestNotConnectedErrorNamesAddressAndCause(t *testing.T) {
-	testutil.Slow(t)
 	t.Parallel()
 	secret := writeFile(t, "secret", "hunter2")
 	n := natstest.Start(t, func(o *server.Options) { o.Authorization = "another" })
-	for url, wantText := range map[string]string{"nats://127.0.0.1:1": "connection refused", n.URL(): "authorization violation"} {
+	for url, wantText := range map[string]string{stoppedServer(t): "connection refused", n.URL(): "authorization violation"} {
 		t.Run(wantText, func(t *testing.T) {
 			failed := &LastError{}
 			nc, err := Connect(t.Context(), Config{URLs: []string{url}, TokenFile: secret, Observer: Observer{Failed: failed.Set}})
@@ -218,7 +219,7 @@ func TestSilentServerTimesOutAndNextIsTried(t *testing.T) {
 // advertises.
 func TestPlaintextSecretDisablesServerDiscovery(t *testing.T) {
 	t.Parallel()
-	n := natstest.Start(t, func(o *server.Options) { o.Authorization = "hunter2"; o.ClientAdvertise = "192.0.2.1:4222" })
+	n := natstest.Start(t, func(o *server.Options) { o.Authorization = "hunter2" })
 	secret := writeFile(t, "secret", "hunter2")
 	nc := dial(t, Config{URLs: []string{n.URL()}, TokenFile: secret})
 	require.True(t, nc.Opts.IgnoreDiscoveredServers)

@@ -292,3 +292,115 @@ func TestStreamIsCreatedWithoutAtomicPublishOnOldServer(t *testing.T) {
 	require.NoError(t, err)
 	require.False(t, handle.CachedInfo().Config.AllowAtomicPublish)
 }
+
+func TestEnsureCreatesAStreamOnlyIfAllowed(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc, func(c *jetstream.StreamConfig) { c.Name = "OTHER" })
+	s := newSource(t, nc)
+	log := captureLog(s)
+	require.NoError(t, s.Ensure(t.Context(), after(0)))
+	metadata := map[string]string{"owner": "bots"}
+	s.opts.Create = &StreamSettings{Name: streamName, Subjects: []string{subject}, FallbackSubjects: []string{"free"}, Metadata: metadata}
+	counted := stream.Position{Created: fakeCreated}
+	require.NoError(t, s.Ensure(t.Context(), counted))
+	require.ErrorIs(t, errorOf(s.info(t.Context())), stream.ErrNoStream)
+
+	s.opts.Recreate = true
+	for range 2 {
+		require.NoError(t, s.Ensure(t.Context(), counted))
+		require.Equal(t, `level=INFO msg="created stream" stream=EV subjects=[free] domain=""`+"\n", log.String())
+	}
+	require.Subset(t, s.latest.Load().Config.Metadata, metadata)
+}
+
+func TestMissingServersAreAwaitedBeforeOneReplicaIsUsed(t *testing.T) {
+	t.Parallel()
+	noPeers := refusal(10005)
+	nc := fakeAPI(t, map[string][]string{
+		"STREAM.INFO.EV":   {refusal(jetstream.JSErrCodeStreamNotFound)},
+		"STREAM.CREATE.EV": {noPeers, noPeers, fakeInfo(0)},
+	})
+	requests, err := nc.SubscribeSync("$JS.API.STREAM.CREATE.EV")
+	require.NoError(t, err)
+	s := newSource(t, nc)
+	s.opts.Create = &StreamSettings{Name: streamName}
+	log := captureLog(s)
+	require.ErrorIs(t, s.Ensure(t.Context(), after(0)), ErrFewServers)
+	s.fewServersSince = s.fewServersSince.Add(-s.timing.clusterStartup)
+	require.NoError(t, s.Ensure(t.Context(), after(0)))
+	require.Contains(t, log.String(), `with a single replica" stream=EV`)
+	for _, replicas := range []string{"3", "3", "1"} {
+		m, err := requests.NextMsg(testTimeout)
+		require.NoError(t, err)
+		require.Contains(t, string(m.Data), `"num_replicas":`+replicas)
+	}
+}
+
+func TestEnsureStreamExplainsRefusals(t *testing.T) {
+	t.Parallel()
+	nc := fakeAPI(t, map[string][]string{
+		"STREAM.INFO.EV":   {refusal(1), refusal(jetstream.JSErrCodeStreamNotFound)},
+		"STREAM.CREATE.EV": {refusal(10005), refusal(10047), refusal(10120), refusal(10065), refusal(jetstream.JSErrCodeStreamNameInUse)},
+	})
+	settings := StreamSettings{Name: streamName, Subjects: []string{"a", "b"}, Replicas: 2, MaxBytes: 7}
+	for _, want := range []string{
+		"failed to look up stream EV: nats:",
+		"failed to create stream EV: nats:",
+		"failed to create stream EV: NATS has no room for num_replicas=2 and max_bytes=7;",
+		"failed to create stream EV: NATS has no room for num_replicas=2 and max_bytes=7;",
+		"failed to create stream EV: its subjects a b overlap with another stream;",
+	} {
+		created, err := EnsureStream(t.Context(), nc, settings)
+		require.ErrorContains(t, err, want)
+		require.False(t, created)
+	}
+	created, err := EnsureStream(t.Context(), nc, settings)
+	require.NoError(t, err, "another client was faster")
+	require.False(t, created)
+}
+
+// A cluster must never get a stream with one replica just because three do not fit.
+func TestAccountLimitOfAClusterIsNotEvaded(t *testing.T) {
+	t.Parallel()
+	for _, probeAnswer := range []jetstream.ErrorCode{codeNoPeers, codeNoTier} {
+		nc := fakeAPI(t, map[string][]string{
+			"STREAM.INFO.EV":   {refusal(jetstream.JSErrCodeStreamNotFound)},
+			"STREAM.CREATE.EV": {refusal(codeNoStorage), refusal(probeAnswer), fakeInfo(0)},
+		})
+		require.ErrorContains(t, errorOf(EnsureStream(t.Context(), nc, StreamSettings{Name: streamName})), "no room for num_replicas=3 and max_bytes=-1;")
+	}
+}
+
+func TestStreamsOnListsEachStreamOnce(t *testing.T) {
+	t.Parallel()
+	js := api(t, client(t, natstest.Start(t)))
+	for _, name := range []string{"A", "B", "C"} {
+		require.NoError(t, errorOf(js.CreateStream(t.Context(), jetstream.StreamConfig{Name: name})))
+	}
+	require.Equal(t, []string{"A", "B"}, StreamsOn(t.Context(), js, []string{"B", "A", "B"}))
+}
+
+func TestAdviseAtTheLimitsOfRiskySettings(t *testing.T) {
+	t.Parallel()
+	type config = jetstream.StreamConfig
+	for name, c := range map[string]struct {
+		change   func(*config)
+		warnings int
+	}{
+		"unlimited age":             {func(c *config) { c.MaxAge = 0 }, 0},
+		"no message limit":          {func(c *config) { c.MaxMsgs = 0 }, 0},
+		"one message":               {func(c *config) { c.MaxMsgs = 1 }, 1},
+		"unlimited size":            {func(c *config) { c.MaxMsgSize = 0 }, 0},
+		"exact size":                {func(c *config) { c.MaxMsgSize = 1000 }, 0},
+		"two replicas":              {func(c *config) { c.Replicas = 2 }, 1},
+		"direct mirror":             {func(c *config) { c.AllowDirect, c.MirrorDirect = false, true }, 0},
+		"republish without batches": {func(c *config) { c.RePublish, c.AllowAtomicPublish = &jetstream.RePublish{}, false }, 0},
+	} {
+		settings := StreamSettings{Replicas: 3, Metadata: map[string]string{"sync_interval": "always"}}.Config()
+		c.change(&settings)
+		advice, err := Advise(&settings, 1000)
+		require.NoError(t, err)
+		require.Len(t, advice, c.warnings, name)
+	}
+}

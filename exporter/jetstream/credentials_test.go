@@ -18,6 +18,7 @@ import (
 	"time"
 
 	"github.com/nats-io/jwt/v2"
+	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nkeys"
 	"github.com/stretchr/testify/assert"
@@ -358,4 +359,48 @@ func TestPermissionViolationIsReportedInsteadOfTimeout(t *testing.T) {
 
 func quoted(subjects []string) string {
 	return `"` + strings.Join(subjects, `", "`) + `"`
+}
+
+func TestNKeyIsReadAgainBeforeAReconnect(t *testing.T) {
+	t.Parallel()
+	newKey := func(kind nkeys.PrefixByte) (public, seed string) {
+		pair, err := nkeys.CreatePair(kind)
+		require.NoError(t, err)
+		public, err = pair.PublicKey()
+		require.NoError(t, err)
+		raw, err := pair.Seed()
+		require.NoError(t, err)
+		return public, string(raw)
+	}
+	public, seed := newKey(nkeys.PrefixByteUser)
+	n := natstest.Start(t, func(o *server.Options) { o.Nkeys = []*server.NkeyUser{{Nkey: public}} })
+	file := writeFile(t, "seed", seed)
+	nc, err := Dial(t.Context(), Config{URLs: []string{n.URL()}, NKeyFile: file})
+	require.NoError(t, err)
+	nc.Close()
+
+	public, seed = newKey(nkeys.PrefixByteUser)
+	_, accountSeed := newKey(nkeys.PrefixByteAccount)
+	for _, content := range []string{seed, accountSeed} { // an unusable seed leaves the key unchanged
+		writeFile(t, file, content)
+		nc.Opts.ReconnectToServerCB(nil, nats.ServerInfo{})
+		require.Equal(t, public, nc.Opts.Nkey)
+	}
+	require.EqualError(t, errorOf(signer(file)(nil)), "invalid NATS NKey in "+file+": expected a user seed, which starts with SU")
+	require.ErrorIs(t, errorOf(signer(file+"x")(nil)), os.ErrNotExist)
+}
+
+func TestTokenIsReadForEveryAttempt(t *testing.T) {
+	t.Parallel()
+	var failed LastError
+	c := Config{URLs: []string{"localhost"}, TokenFile: writeFile(t, "token", "first"), Observer: Observer{Failed: failed.Set}}
+	opts, _, err := c.options()
+	require.NoError(t, err)
+	for content, want := range map[string]string{"# comment\n\nsecond\n": "second", "#third": "#third"} {
+		writeFile(t, c.TokenFile, content)
+		require.Equal(t, want, opts.TokenHandler())
+	}
+	require.NoError(t, os.Remove(c.TokenFile))
+	require.Empty(t, opts.TokenHandler())
+	require.ErrorIs(t, failed.Get(), os.ErrNotExist)
 }

@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"os"
 	"strings"
 	"sync/atomic"
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
@@ -312,3 +314,56 @@ func (r *reader) openUntil(wanted func(error) bool) (err error) {
 	}, testTimeout, pollInterval)
 	return err
 }
+
+// stoppedServer returns the URL of a server that is no longer running.
+func stoppedServer(t *testing.T) string {
+	t.Helper()
+	n := natstest.Start(t)
+	require.NoError(t, n.Close())
+	return n.URL()
+}
+
+// fakeAPI returns a connection to a server without JetStream. It answers API requests such as
+// STREAM.INFO.EV with the given responses in turn, and then repeats the last response.
+func fakeAPI(t *testing.T, responses map[string][]string) *nats.Conn {
+	t.Helper()
+	nc := client(t, natstest.Start(t, func(o *server.Options) { o.JetStream = false }))
+	for request, bodies := range responses {
+		var messages []*nats.Msg
+		for _, body := range bodies {
+			messages = append(messages, &nats.Msg{Data: []byte(body)})
+		}
+		respondWith(t, nc, "$JS.API."+request, messages)
+	}
+	return nc
+}
+
+// refusal returns an API response with a JetStream error code.
+func refusal(code jetstream.ErrorCode) string {
+	return fmt.Sprintf(`{"error":{"code":400,"err_code":%d,"description":"refused"}}`, code)
+}
+
+// store publishes a message and waits for its acknowledgement.
+func store(t *testing.T, nc *nats.Conn, subject, body string) {
+	t.Helper()
+	_, err := api(t, nc).Publish(t.Context(), subject, []byte(body))
+	require.NoError(t, err)
+}
+
+// captureLog returns the source's log, without timestamps.
+func captureLog(s *Source) *proctest.Output {
+	log := new(proctest.Output)
+	s.opts.Logger = slog.New(slog.NewTextHandler(log, &slog.HandlerOptions{ReplaceAttr: func(_ []string, a slog.Attr) slog.Attr {
+		if a.Key == slog.TimeKey {
+			return slog.Attr{}
+		}
+		return a
+	}}))
+	return log
+}
+
+// errorOf returns the second of two results.
+func errorOf[T any](_ T, err error) error { return err }
+
+// after returns the position after a message.
+func after(seq uint64) stream.Position { return stream.Position{Applied: stream.Applied{Seq: seq}} }

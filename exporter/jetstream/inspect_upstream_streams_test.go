@@ -3,11 +3,13 @@ package jetstream
 import (
 	"context"
 	"errors"
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -85,4 +87,71 @@ func TestViolationIsAttributedOnlyToItsSubject(t *testing.T) {
 	require.NoError(t, newViolation(nc, nil, "STREAM.INFO."+streamName))
 	require.NoError(t, newViolation(nc, nc.LastError(), forbidden), "the violation is old")
 	require.Error(t, newViolation(nc, nil, forbidden))
+}
+
+func TestOriginProblemFollowsFromTimesAndSequences(t *testing.T) {
+	t.Parallel()
+	const recreated, lost, none = "^it was recreated", "^it has lost", "^$"
+	// Times are seconds. The upstream stream was created at 50, and its last message is number 9.
+	for name, c := range map[string]struct {
+		seenCreated, mirrorCreated, first, counted int64
+		last                                       uint64
+		sources                                    bool
+		want                                       string
+	}{
+		"in step": {seenCreated: 50, first: 50, counted: 50, last: 9, want: none},
+		"empty mirror that is older than its origin": {want: none},
+		"first message is too old":                   {first: 49, last: 1, want: recreated},
+		"counted message is too old":                 {counted: 49, want: recreated},
+		"creation time changed":                      {seenCreated: 10, mirrorCreated: 49, want: recreated},
+		"mirror was recreated too":                   {seenCreated: 10, mirrorCreated: 51, want: none},
+		"mirror is ahead":                            {first: 60, last: 10, want: lost},
+		"sources start over":                         {seenCreated: 10, first: 49, last: 10, sources: true, want: none},
+	} {
+		o := origin{problem: "outdated"}
+		if c.seenCreated > 0 {
+			o.created = time.Unix(c.seenCreated, 0)
+		}
+		current := &jetstream.StreamInfo{Created: time.Unix(c.mirrorCreated, 0), State: jetstream.StreamState{
+			Msgs: min(c.last, 1), LastSeq: c.last, FirstTime: time.Unix(c.first, 0), LastTime: time.Unix(99, 0),
+		}}
+		if !c.sources {
+			current.Mirror = &jetstream.StreamSourceInfo{}
+		}
+		var at stream.Position
+		if c.counted > 0 {
+			at.Applied = stream.Applied{Seq: 1, Time: time.Unix(c.counted, 0).UnixNano()}
+		}
+		upstream := &jetstream.StreamInfo{Created: time.Unix(50, 0), State: jetstream.StreamState{LastSeq: 9}}
+		o.update(&leaderInfo{StreamInfo: current}, upstream, at)
+		require.Regexp(t, c.want, o.problem, name)
+		require.Equal(t, upstream.Created, o.created, name)
+	}
+}
+
+func TestUncheckedOriginsAreCountedWithEachCauseOnce(t *testing.T) {
+	t.Parallel()
+	current := &leaderInfo{StreamInfo: &jetstream.StreamInfo{}}
+	for i := range 18 {
+		current.Sources = append(current.Sources, &jetstream.StreamSourceInfo{Name: fmt.Sprint("S", i), Lag: uint64(i % 10)})
+	}
+	current.Sources[3].External = &jetstream.ExternalStream{}
+	current.Sources[4].Active = 30 * time.Second
+	current.Sources[5].Active = 30*time.Second + 1
+	current.Sources[6].Active = -1
+	s := newSource(t, fakeAPI(t, map[string][]string{"STREAM.INFO.*": {fakeInfo(1)}}))
+	inspect := func() (r Report) {
+		s.inspectOrigins(t.Context(), current, after(0), &r)
+		return r
+	}
+	require.Equal(t, Report{OriginLag: 9, Advice: []stream.Advice{{Setting: "sources",
+		Reason: "the stream copies messages from other streams (18 in total); if an upstream stream deletes messages before they are copied, " +
+			"the exporter cannot detect the loss; failed to check whether the upstream streams were recreated (3 not checked); " +
+			"the exporter cannot check a stream in another account or JetStream domain; the exporter checks at most 16 upstream streams",
+	}}}, inspect())
+	silent := []string{"upstream stream S5: it is not responding", "upstream stream S6: it is not responding"}
+	require.Equal(t, silent, reasonList(inspect(), "origin"))
+	current.Sources[6].Active = 0
+	require.Equal(t, silent[:1], reasonList(inspect(), "origin"))
+	require.Nil(t, s.originConfig("S17"))
 }

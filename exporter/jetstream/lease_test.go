@@ -1,12 +1,15 @@
 package jetstream
 
 import (
+	"context"
 	"errors"
 	"fmt"
+	"os"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -64,13 +67,45 @@ func TestLeaseExpiresUnlessItsHolderClaimsIt(t *testing.T) {
 }
 
 func TestLeaseIsUnsupportedWithoutPermission(t *testing.T) {
-	testutil.Slow(t)
-	nc := client(t, serveDenying(t, "$JS.API.CONSUMER.CREATE.*.lease.>"))
-	lease := newLease(t, nc, create(t, nc).CachedInfo().Config.Name, "lease", time.Hour)
-	lease.timing.request = shortTimeout
+	t.Parallel()
+	for _, request := range []string{"CREATE.EV.lease.bot.events.lease", "MSG.NEXT.EV.lease"} {
+		t.Run(request, func(t *testing.T) {
+			nc := client(t, serveDenying(t, "$JS.API.CONSUMER."+request))
+			create(t, nc)
+			lease := newLease(t, nc, streamName, "lease", time.Hour)
+			lease.timing.request = shortTimeout
 
-	err := lease.Claim(t.Context())
+			err := lease.Claim(t.Context())
 
-	require.ErrorIs(t, err, ErrLeaseUnsupported)
-	require.ErrorIs(t, err, nats.ErrPermissionViolation)
+			require.ErrorIs(t, err, ErrLeaseUnsupported)
+			require.ErrorIs(t, err, nats.ErrPermissionViolation)
+			require.Equal(t, ErrNoLeader, lease.explain(t.Context(), ErrNoLeader), "only a timeout is blamed on the permission")
+			permitted := newLease(t, nc, streamName, "other", time.Hour)
+			require.Equal(t, context.DeadlineExceeded, permitted.explain(t.Context(), context.DeadlineExceeded))
+		})
+	}
+}
+
+func TestLeaseIsUnsupportedIfTheServerDropsMetadata(t *testing.T) {
+	t.Parallel()
+	nc := fakeAPI(t, map[string][]string{"CONSUMER.CREATE.>": {`{"name":"lease","config":{}}`}})
+	require.EqualError(t, newLease(t, nc, streamName, "lease", time.Hour).Claim(t.Context()), "cannot use a lease: it requires NATS server 2.10 or later")
+}
+
+func TestLeaseIsAnIdleConsumerThatExpires(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	handle := create(t, nc)
+	require.NoError(t, newLease(t, nc, streamName, "lease", 7*time.Hour).Claim(t.Context()))
+	consumer, err := handle.Consumer(t.Context(), "lease")
+	require.NoError(t, err)
+	host, err := os.Hostname()
+	require.NoError(t, err)
+	c := consumer.CachedInfo().Config
+	require.Equal(t, "lease", c.Durable)
+	require.Equal(t, "bot.events.lease", c.FilterSubject)
+	require.Equal(t, jetstream.DeliverNewPolicy, c.DeliverPolicy)
+	require.Equal(t, 7*time.Hour, c.InactiveThreshold)
+	require.Equal(t, host, c.Metadata["host"])
+	require.True(t, c.MemoryStorage)
 }

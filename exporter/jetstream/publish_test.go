@@ -3,6 +3,7 @@ package jetstream
 import (
 	"testing"
 
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
@@ -38,4 +39,15 @@ func TestPublisherDeduplicatesAndExplainsFailures(t *testing.T) {
 	info, err := s.Info(t.Context())
 	require.NoError(t, err)
 	require.EqualValues(t, 4, info.State.Msgs)
+}
+
+func TestPublisherReportsOversizedMessages(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc, func(c *jetstream.StreamConfig) { c.MaxMsgSize = 100 })
+	p, err := NewPublisher(nc)
+	require.NoError(t, err)
+	require.EqualError(t, p.Publish(subject, "1", make([]byte, 2<<20)), "send to NATS: nats: maximum payload exceeded")
+	require.NoError(t, p.Publish(subject, "2", make([]byte, 101)))
+	requireErrorEventually(t, "NATS did not acknowledge the event: ", func() error { return p.Publish(subject, "3", nil) })
 }

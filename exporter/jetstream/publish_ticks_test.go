@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -99,4 +100,45 @@ func TestQuietStreamGetsATickAfterEveryInterval(t *testing.T) {
 			})
 		})
 	}
+}
+
+func TestTickLoopsPublishUntilCanceled(t *testing.T) {
+	t.Parallel()
+	for name, run := range map[string]func(context.Context, *Source){
+		"Tick": func(ctx context.Context, s *Source) { s.Tick(ctx, pollInterval) },
+		"TickWhenQuiet": func(ctx context.Context, s *Source) {
+			s.TickWhenQuiet(ctx, pollInterval, func() (time.Time, bool) { return time.Time{}, true })
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			nc := client(t, natstest.Start(t))
+			create(t, nc)
+			s := newSource(t, nc, "bot.events.>")
+			log := captureLog(s)
+			ctx, cancel := context.WithCancel(t.Context())
+			defer cancel()
+			require.NoError(t, errorOf(nc.Subscribe("bot.events.tick", func(*nats.Msg) { cancel() })))
+			run(ctx, s)
+			require.Error(t, ctx.Err(), "a tick has arrived")
+			s.tickOrWarn(ctx, fakeStored)
+			require.Empty(t, log.String(), "cancellation is not a failure")
+		})
+	}
+}
+
+func TestTickForAnotherStreamIsRefusedAndLogged(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc, func(c *jetstream.StreamConfig) { c.Name = "OTHER" })
+	s := newSource(t, nc, "bot.events.>")
+	log := captureLog(s)
+	sub, err := nc.SubscribeSync("bot.events.tick")
+	require.NoError(t, err)
+	s.tickOrWarn(t.Context(), fakeStored.In(time.FixedZone("", 3600)))
+	require.Regexp(t, `^level=WARN msg="failed to publish tick message.* err="publish to bot.events.tick: .*10060`, log.String())
+	m, err := sub.NextMsg(testTimeout)
+	require.NoError(t, err)
+	require.Equal(t, nats.Header{
+		event.TickHeader: {"2026-11-02T12:00:00Z"}, nats.MsgIdHdr: {"tick EV 2026-11-02T12:00:00Z"}, nats.ExpectedStreamHdr: {"EV"},
+	}, m.Header)
 }

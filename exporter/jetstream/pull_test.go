@@ -2,12 +2,15 @@ package jetstream
 
 import (
 	"context"
+	"fmt"
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
@@ -174,7 +177,7 @@ func TestCanceledContextLosesNoMessages(t *testing.T) {
 	require.ErrorIs(t, func() error { _, err := r.source.Open(ctx, r.at); return err }(), context.Canceled)
 	_, err := r.source.Check(ctx, r.at)
 	require.ErrorIs(t, err, context.Canceled)
-	_, err = Connect(ctx, Config{URLs: []string{"localhost"}})
+	_, err = Connect(ctx, Config{URLs: []string{nc.ConnectedUrl()}})
 	require.ErrorIs(t, err, context.Canceled)
 	publish(t, nc, 10, 10)
 	r.readUntil(20)
@@ -231,4 +234,96 @@ func FuzzDelivery(f *testing.F) {
 		require.NoError(t, err)
 		require.Equal(t, delivery{m.Sequence.Stream, m.Sequence.Consumer, m.Timestamp.UnixNano(), m.NumPending}, d)
 	})
+}
+
+// idlePuller returns the puller of a source that was opened after message 40 of an empty stream.
+func idlePuller(t *testing.T, nc *nats.Conn) *puller {
+	t.Helper()
+	s := newSource(t, nc)
+	require.NoError(t, errorOf(s.Open(t.Context(), after(40))))
+	return s.pull
+}
+
+func TestPullRequestsAreRenewedAndGrowToFitAMessage(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t, func(o *server.Options) { o.MaxPayload = 5_000_000 }))
+	create(t, nc)
+	p := idlePuller(t, nc)
+	requests, err := nc.SubscribeSync("$JS.API.CONSUMER.MSG.NEXT.EV.*")
+	require.NoError(t, err)
+	requireRequest := func(id, batch, size int) {
+		t.Helper()
+		require.GreaterOrEqual(t, p.lastID, uint64(id))
+		m, err := requests.NextMsg(testTimeout)
+		require.NoError(t, err)
+		require.Equal(t, fmt.Sprint(p.inbox, ".", id), m.Reply)
+		require.JSONEq(t, fmt.Sprintf(`{"batch":%d,"max_bytes":%d,"expires":3600e9,"idle_heartbeat":20e9}`, batch, size), string(m.Data))
+	}
+	end := func(id, reason, unused string) {
+		p.handleStatus(&nats.Msg{Subject: p.inbox + "." + id, Header: nats.Header{"Status": {"409"}, "Description": {reason}, "Nats-Pending-Bytes": {unused}}})
+	}
+	p.sendRequests()
+	requireRequest(1, 4096, 10e6)
+	requireRequest(2, 8192, 10e6)
+	end("1", "Batch Completed", "10000000")
+	requireRequest(3, 8192, 10e6)
+	end("2", "Message Size Exceeds MaxBytes", "9999999")
+	requireRequest(4, 8192, 10e6)
+	end("3", "Message Size Exceeds MaxBytes", "10000000")
+	requireRequest(5, 8192, 20e6)
+
+	p.spend(30e6)
+	require.EqualValues(t, 5, p.lastID, "one byte is left")
+	p.handleMessage(&nats.Msg{Reply: "$JS.ACK.EV.c.1.41.1.17.0"}, &stream.Batch{})
+	requireRequest(6, 8192, 20e6)
+	requireRequest(7, 8192, 20e6)
+	require.Equal(t, 40_000_000, p.credit)
+}
+
+func TestPullerErrorsSayWhatTheServerSent(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc)
+	for want, m := range map[string]*nats.Msg{
+		"received consumer sequence 3 after 1":                               {Reply: "$JS.ACK.EV.c.1.50.3.17.0"},
+		"received stream sequence 41 after 42":                               {Reply: "$JS.ACK.EV.c.1.41.2.17.0"},
+		`unknown reply subject format "$JS.ACK.EV.c.x"`:                      {Reply: "$JS.ACK.EV.c.x"},
+		"has sent consumer sequence 42, but the last sequence received is 1": {Header: nats.Header{"Status": {"100"}, "Nats-Last-Consumer": {"42"}}},
+		"responded with 400 Bad Request":                                     {Header: nats.Header{"Status": {"400"}, "Description": {"Bad Request"}}},
+		"available: Consumer Deleted":                                        {Header: nats.Header{"Status": {"409"}, "Description": {"Consumer Deleted"}}},
+		"no NATS server responded":                                           {Header: nats.Header{"Status": {"503"}}},
+	} {
+		p := idlePuller(t, nc)
+		p.ch <- &nats.Msg{Subject: subject, Reply: "$JS.ACK.EV.c.1.42.1.17.5"}
+		p.ch <- m
+		b, err := p.next(t.Context())
+		require.NoError(t, err)
+		require.Equal(t, stream.Batch{Messages: []stream.Message{{Seq: 42, Subject: subject, Time: 17}}, Pending: 5}, b)
+		require.ErrorContains(t, p.err, want)
+	}
+
+	silent := idlePuller(t, nc)
+	silent.sendRequests()
+	silent.timing.heartbeat = time.Millisecond
+	require.ErrorIs(t, errorOf(silent.next(t.Context())), ErrSilence)
+	closed := idlePuller(t, nc)
+	nc.Close()
+	require.EqualError(t, errorOf(closed.next(t.Context())), "connection to NATS lost: nats: connection closed")
+}
+
+func TestSchedulesAndEmptyDeleteMarkersAreSkipped(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc)
+	for _, c := range []struct {
+		header, body string
+		skip         bool
+	}{
+		{"Nats-Schedule", "x", true}, {"Nats-Schedule", "", true}, {"Nats-Marker-Reason", "", true}, {"Nats-Marker-Reason", "x", false}, {"Other", "", false},
+	} {
+		var b stream.Batch
+		idlePuller(t, nc).handleMessage(&nats.Msg{Reply: "$JS.ACK.EV.c.1.41.1.17.0", Header: nats.Header{c.header: {"v"}}, Data: []byte(c.body)}, &b)
+		require.Len(t, b.Messages, 1)
+		require.Equal(t, c.skip, b.Messages[0].Skip, c)
+	}
 }

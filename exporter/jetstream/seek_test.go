@@ -1,12 +1,14 @@
 package jetstream
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
@@ -43,4 +45,31 @@ func TestSeqBeforeSkipsNoMessageAfterDeletions(t *testing.T) {
 	info, err := s.Info(t.Context())
 	require.NoError(t, err)
 	require.Zero(t, info.State.Consumers)
+}
+
+func TestExtentAndLastOnSelectBySubject(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	handle := create(t, nc)
+	s := newSource(t, nc, "bot.events.a")
+	for _, at := range []time.Time{{}, fakeStored} {
+		before, err := s.SeqBefore(t.Context(), at)
+		require.NoError(t, err)
+		require.Zero(t, before, "the stream is empty")
+	}
+	for i, token := range []string{"a", "b", "a", "b", "b"} {
+		store(t, nc, "bot.events."+token, fmt.Sprint("body ", i+1))
+	}
+	info, err := handle.Info(t.Context())
+	require.NoError(t, err)
+	extent, err := s.Extent(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, stream.Extent{Created: info.Created, From: info.State.FirstTime, To: info.State.LastTime, First: 1, Last: 5, Messages: 2}, extent)
+
+	m, err := s.LastOn(t.Context(), "bot.events.a")
+	require.NoError(t, err)
+	require.Equal(t, &stream.Message{Seq: 3, Time: appliedAt(t, nc, 3).Time, Data: []byte("body 3")}, m)
+	m, err = s.LastOn(t.Context(), "bot.events.c")
+	require.NoError(t, err)
+	require.Nil(t, m)
 }

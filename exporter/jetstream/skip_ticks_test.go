@@ -4,8 +4,10 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
@@ -32,4 +34,19 @@ func TestTicksDoNotDisplaceTheLastEvents(t *testing.T) {
 		}))
 		require.Equal(t, want, events, "the last %d events", n)
 	}
+}
+
+func TestOnlyEmptyMessagesWithTheHeaderAreTicks(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc)
+	header := nats.Header{event.TickHeader: {"now"}}
+	tick := nats.Msg{Header: header}
+	for _, m := range []*nats.Msg{&tick, &tick, {}, {Header: header, Data: []byte("x")}, &tick, &tick} {
+		m.Subject = subject
+		require.NoError(t, errorOf(api(t, nc).PublishMsg(t.Context(), m)))
+	}
+	ticks, err := newSource(t, nc).ticksAfter(t.Context(), 1, 5)
+	require.NoError(t, err)
+	require.Equal(t, []uint64{2, 5}, ticks)
 }

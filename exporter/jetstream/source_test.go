@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"reflect"
 	"runtime"
+	"strings"
 	"testing"
 	"time"
 
@@ -259,4 +260,52 @@ func TestReopeningLeaksNothing(t *testing.T) {
 		require.EventuallyWithT(t, func(c *assert.CollectT) { require.NoError(c, r.open(t.Context())) }, testTimeout, pollInterval)
 	}
 	requireNoLeaks()
+}
+
+func TestInvalidOptionsAreRejected(t *testing.T) {
+	t.Parallel()
+	for _, name := range []string{"", strings.Repeat("x", 256), "a b", "a\x01", "a.b", "a*", "a>", "a/b", `a\b`} {
+		require.ErrorContains(t, errorOf(NewSource(nil, Options{Stream: name})), fmt.Sprintf("--nats.stream %q: expected a name of 1 to 255 bytes", name))
+	}
+	require.NoError(t, (&Options{Stream: strings.Repeat("x", 255)}).Check())
+	require.ErrorContains(t, (&Options{Stream: "EV", Subjects: []string{"a.>", "b*"}}).Check(), `invalid subject "b*"`)
+	require.ErrorContains(t, ReadLast(t.Context(), nil, Options{Stream: "EV", API: API{Domain: "a.b"}}, 1, 0, nil), "invalid --nats.jetstream-domain")
+}
+
+func TestCheckRejectsInterestRetention(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc, func(c *jetstream.StreamConfig) { c.Retention = jetstream.InterestPolicy })
+	s, err := NewSource(nc, Options{Stream: streamName, Report: func(Report) {}})
+	require.NoError(t, err)
+	require.EqualError(t, errorOf(s.Check(t.Context(), after(0))),
+		"unsupported retention policy: stream EV uses Interest retention, expected Limits; create the stream with limits retention")
+}
+
+func TestCloseFailsOnlyIfTheConsumerRemains(t *testing.T) {
+	t.Parallel()
+	s := newSource(t, fakeAPI(t, map[string][]string{
+		"STREAM.INFO.EV":    {fakeInfo(1)},
+		"CONSUMER.CREATE.>": {`{"name":"c"}`},
+		"CONSUMER.DELETE.>": {refusal(jetstream.JSErrCodeConsumerNotFound), refusal(jetstream.JSErrCodeStreamNotFound), refusal(1)},
+	}))
+	openAndClose := func() error {
+		require.NoError(t, errorOf(s.Open(t.Context(), after(0))))
+		return s.Close()
+	}
+	require.NoError(t, openAndClose())
+	require.NoError(t, openAndClose())
+	require.Regexp(t, `^delete consumer bot-exporter-\w{10}: .*refused$`, openAndClose())
+}
+
+// The deletion gets lost if the connection is down, so the next consumer's creation must repeat it.
+func TestAbandonedConsumerIsRememberedUntilItIsReplaced(t *testing.T) {
+	t.Parallel()
+	_, _, r := startAndRead(t, 1)
+	name := r.source.pull.consumer
+	r.source.abandon()
+	require.Equal(t, name, r.source.opts.StaleConsumer)
+	require.EqualError(t, r.readBatch(t.Context()), "source is not open")
+	require.NoError(t, r.open(t.Context()))
+	require.Empty(t, r.source.opts.StaleConsumer)
 }

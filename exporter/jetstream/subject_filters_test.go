@@ -212,3 +212,31 @@ func TestMatchesAgreesWithSubset(t *testing.T) {
 	require.True(t, matches(filters[1:3], "a.b.c"))
 	require.False(t, matches(filters[1:3], "b.b.c"))
 }
+
+func TestFiltersAreTheSameOnlyIfEqualOrBothComplete(t *testing.T) {
+	t.Parallel()
+	c := &jetstream.StreamConfig{Subjects: []string{"a.*"}}
+	part, all := []string{"a.b"}, []string{"a.>"}
+	require.True(t, sameFilter(part, part, c))
+	require.True(t, sameFilter(nil, all, c))
+	require.False(t, sameFilter(all, part, c))
+	require.False(t, sameFilter(part, all, c))
+	require.False(t, sameFilter(nil, all, &jetstream.StreamConfig{}), "the subjects are unknown")
+	c.Sources = []*jetstream.StreamSource{{Name: "ORIGIN"}}
+	require.False(t, sameFilter(nil, all, c), "copied messages can have any subject")
+}
+
+func TestMirrorWithOneTransformIsFiltered(t *testing.T) {
+	t.Parallel()
+	mirror := &jetstream.StreamSource{SubjectTransforms: []jetstream.SubjectTransformConfig{{Source: "a"}}}
+	require.Equal(t, []string{">"}, consumerFilter(nil, &jetstream.StreamConfig{Mirror: mirror}))
+}
+
+func TestDestinationPatternReplacesMappingFunctions(t *testing.T) {
+	t.Parallel()
+	for destination, want := range map[string]string{
+		"a.$1.b": "a.*.b", "a.{{wildcard(1)}}.b": "a.*.b", "a.x{{wildcard(1)}}.b": "a.*.b", "a.{{ Split(1,-) }}.b": "a.>",
+	} {
+		require.Equal(t, want, destinationPattern(destination), destination)
+	}
+}

@@ -46,3 +46,14 @@ func TestTimeoutsAreWithinBounds(t *testing.T) {
 		require.Less(t, c.short, c.long, c.why)
 	}
 }
+
+func TestDefaultTiming(t *testing.T) {
+	t.Parallel()
+	const s = time.Second
+	require.Equal(t, timing{
+		request: 5 * s, cleanup: 2 * s, origin: s, expiry: 10 * s, heartbeat: 2 * s, inactive: 30 * s, settle: 4 * s, outage: 5 * s, clusterStartup: 30 * s,
+	}, productionTiming)
+	require.Equal(t, 4500*time.Millisecond, productionTiming.silence())
+	require.Equal(t, 250*time.Millisecond, productionTiming.poll())
+	require.Equal(t, 22*24*time.Hour, EmbeddedMaxAge)
+}

@@ -64,3 +64,16 @@ func requireStored(t *testing.T, nc *nats.Conn, n int) {
 		require.Equal(t, strconv.Itoa(i), string(m.Data))
 	}
 }
+
+// startWithLimit starts a server with the given storage limit and without a supervisor.
+func startWithLimit(t *testing.T, limit int64) (*Server, Config) {
+	t.Helper()
+	c := Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true}
+	opts, err := c.options()
+	require.NoError(t, err)
+	opts.JetStreamMaxStore = limit
+	e, err := StartWithOptions(t.Context(), opts, nil)
+	require.NoError(t, err)
+	t.Cleanup(func() { require.NoError(t, e.Close()) })
+	return e, c
+}

@@ -12,12 +12,14 @@ import (
 	"testing"
 	"time"
 
+	"github.com/nats-io/nats-server/v2/server"
 	"github.com/nats-io/nats.go"
 	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/require"
 
 	client "github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -228,4 +230,72 @@ func TestStorageLimitFollowsDiskSpace(t *testing.T) {
 func TestRestartIntervalIsWithinBounds(t *testing.T) {
 	require.Greater(t, superviseInterval, 100*time.Millisecond, "every check writes a file")
 	require.Less(t, superviseInterval, 10*time.Second, "events are rejected until the restart")
+}
+
+func TestConfigIsTranslatedToServerOptions(t *testing.T) {
+	t.Parallel()
+	c := Config{Address: "127.0.0.2:65535", StoreDir: t.TempDir()}
+	opts, err := c.options()
+	require.NoError(t, err)
+	require.Positive(t, c.space.free)
+	require.Equal(t, &server.Options{
+		ServerName: stream.SyncingServerName, Host: "127.0.0.2", Port: 65535, NoSigs: true, NoLog: true, MaxPayload: 1 << 20, SyncAlways: true,
+		JetStream: true, DisableJetStreamBanner: true, StoreDir: c.StoreDir, JetStreamMaxMemory: 64 << 20, JetStreamMaxStore: c.space.limit(),
+	}, opts)
+
+	c.NoSync = true
+	for eventSize, payload := range map[int]int32{2 << 20: 2<<20 + 8<<10, 100 << 20: 64 << 20} {
+		c.MaxEventSize = eventSize
+		opts, err = c.options()
+		require.NoError(t, err)
+		require.Equal(t, payload, opts.MaxPayload)
+	}
+	require.False(t, opts.SyncAlways)
+	require.Equal(t, stream.SyncingServerName+"-no-sync", opts.ServerName)
+
+	c.Mappings = map[string]string{"a": "b..c"}
+	_, err = c.options()
+	require.ErrorContains(t, err, "invalid subject mapping from a to b..c: ")
+}
+
+func TestSupervisorRestartsAServerWithItsAddressAndMappings(t *testing.T) {
+	t.Parallel()
+	e, err := Start(t.Context(), Config{
+		Address: proctest.Loopback() + ":0", StoreDir: t.TempDir(), NoSync: true, Mappings: map[string]string{"bot.events.x": "mapped"},
+	})
+	require.NoError(t, err)
+	defer e.Close()
+	address := e.URL()
+	old := e.NATS()
+	require.True(t, e.Healthy())
+	require.True(t, (*Server)(nil).Healthy())
+	require.Empty(t, writeError(old))
+	require.False(t, atLimit(old))
+
+	e.restartFailed.Store(true)
+	proctest.Until(t, "the server is healthy again", e.Healthy, nil)
+
+	require.False(t, old.Running())
+	nc := dial(t, address)
+	create(t, nc, func(c *jetstream.StreamConfig) { c.Subjects = []string{"mapped"} })
+	publish(t, nc, 0, 1)
+	requireStored(t, nc, 1)
+}
+
+func TestSupervisorRaisesAReachedLimitIfTheDiskHasGrown(t *testing.T) {
+	t.Parallel()
+	e, c := startWithLimit(t, 10)
+	nc := dial(t, e.URL())
+	create(t, nc)
+	publish(t, nc, 0, 1)
+	require.True(t, atLimit(e.NATS()))
+	old := e.NATS()
+	c.space = diskSpace{free: 10}
+	e.supervisor.Go(func() { e.supervise(t.Context(), c) })
+
+	proctest.Until(t, "the server restarts", func() bool { return e.NATS() != old }, nil)
+
+	nc = dial(t, e.URL())
+	publish(t, nc, 1, 1)
+	requireStored(t, nc, 2)
 }

@@ -60,3 +60,38 @@ func TestSuggestedSizeLimitEndsTheWarning(t *testing.T) {
 	mostlySpans := Usage{Used: 900, Limit: 900, free: 300, Streams: map[string]int64{streamName: 100, "SPANS": 800}}
 	require.Zero(t, mostlySpans.SuggestedMaxBytes(streamName))
 }
+
+func TestSuggestedSizeLimitLeavesRoomForOtherStreamsToDouble(t *testing.T) {
+	t.Parallel()
+	sizes := map[string]int64{streamName: 700}
+	require.EqualValues(t, 600, Usage{Used: 800, Limit: 1000, free: 8000, Streams: sizes}.SuggestedMaxBytes(streamName))
+	require.EqualValues(t, 525, Usage{Used: 800, Limit: 1000, free: 400, Streams: sizes}.SuggestedMaxBytes(streamName), "a restart lowers the limit to 900")
+	require.EqualValues(t, 750, Usage{Used: 600, Limit: 1000, free: 8000, Streams: sizes}.SuggestedMaxBytes(streamName))
+}
+
+func TestUsageIsFullAtTheStorageLimit(t *testing.T) {
+	t.Parallel()
+	const size = 1000 + 30 + int64(len("bot.events.x"))
+	e, _ := startWithLimit(t, 2*size)
+	nc := dial(t, e.URL())
+	create(t, nc)
+	_, err := api(t, nc).CreateStream(t.Context(), jetstream.StreamConfig{Name: "MEMORY", Storage: jetstream.MemoryStorage, MaxBytes: 100})
+	require.NoError(t, err)
+	for n := int64(1); n <= 2; n++ {
+		_, err = api(t, nc).Publish(t.Context(), "bot.events.x", make([]byte, 1000))
+		require.NoError(t, err)
+		u := e.Usage()
+		require.Positive(t, u.free)
+		require.Equal(t, Usage{Used: n * size, Limit: 2 * size, Full: n == 2, Streams: map[string]int64{streamName: n * size}, free: u.free}, u)
+	}
+}
+
+func TestUsageIsLimitedByFreeDiskSpace(t *testing.T) {
+	t.Parallel()
+	e, _ := startWithLimit(t, 1<<60)
+	nc := dial(t, e.URL())
+	create(t, nc)
+	publish(t, nc, 0, 1)
+	u := e.Usage()
+	require.Equal(t, u.Used+u.free, u.Limit)
+}
