@@ -16,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -197,4 +198,14 @@ func TestQuorumNeedsActiveMajority(t *testing.T) {
 		require.False(t, hasQuorum(&jetstream.ClusterInfo{Replicas: c.others}))
 	}
 	require.True(t, hasQuorum(nil), "a single server")
+}
+
+func TestEveryAPIClientHasTheRequestTimeout(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	for _, a := range []API{{}, {Domain: "hub"}, {Prefix: "bots"}} {
+		js, err := a.Client(nc)
+		require.NoError(t, err)
+		require.Equal(t, requestTimeout, js.Options().DefaultTimeout, a)
+	}
 }

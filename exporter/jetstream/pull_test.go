@@ -327,3 +327,19 @@ func TestSchedulesAndEmptyDeleteMarkersAreSkipped(t *testing.T) {
 		require.Equal(t, c.skip, b.Messages[0].Skip, c)
 	}
 }
+
+func TestBatchEndsAtOneMebibyte(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc)
+	const reply = "$JS.ACK.EV.c.1.41.1.17.1"
+	for size, want := range map[int]int{1<<20 - 1: 2, 1 << 20: 1} {
+		p := idlePuller(t, nc)
+		p.ch <- &nats.Msg{Reply: reply, Data: make([]byte, size-len(reply))}
+		p.ch <- &nats.Msg{Reply: "$JS.ACK.EV.c.1.42.2.17.0"}
+		b, err := p.next(t.Context())
+		require.NoError(t, err)
+		count := len(b.Messages)
+		require.Equal(t, want, count, "the first message has %d bytes", size)
+	}
+}

@@ -299,3 +299,18 @@ func TestSupervisorRaisesAReachedLimitIfTheDiskHasGrown(t *testing.T) {
 	publish(t, nc, 1, 1)
 	requireStored(t, nc, 2)
 }
+
+func TestDisabledJetStreamCountsAsAWriteError(t *testing.T) {
+	t.Parallel()
+	e, _ := startWithLimit(t, 1<<20)
+	require.NoError(t, e.NATS().DisableJetStream()) // as the server does if the disk is full
+	require.NotEmpty(t, writeError(e.NATS()))
+}
+
+func TestWriteCheckLeavesNothingBehind(t *testing.T) {
+	dir := t.TempDir()
+	before := proctest.OpenFiles(t)
+	require.NoError(t, checkWritable(dir))
+	require.LessOrEqual(t, proctest.OpenFiles(t), before)
+	require.Zero(t, measureSpace(dir).used)
+}

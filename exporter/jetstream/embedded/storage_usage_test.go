@@ -43,6 +43,7 @@ func TestRatioLeavesOutStreamsThatCannotFillTheStorage(t *testing.T) {
 		"spans use the rest":          {Usage{Used: 99, Limit: 100, capped: 90, reserved: 90}, 0.9},
 		"spans leave too little room": {Usage{Used: 85, Limit: 100, capped: 70, reserved: 90}, 0.85},
 		"the limit does not fit":      {Usage{Used: 85, Limit: 100, capped: 85, reserved: 200}, 0.85},
+		"the limit leaves no room":    {Usage{Used: 80, Limit: 100, capped: 70, reserved: 90}, 0.8},
 		"a write has failed":          {Usage{Used: 90, Limit: 100, capped: 90, reserved: 90, Full: true}, 1},
 	} {
 		require.InDelta(t, c.want, c.usage.Ratio(), 1e-9, name)
