@@ -68,7 +68,8 @@ func checkHealth(ctx context.Context, client *http.Client, address string, timeo
 		return explainRequestError(address, timeout, err)
 	}
 	defer response.Body.Close()
-	text, err := io.ReadAll(io.LimitReader(response.Body, 4<<10))
+	const maxResponseBytes = 4 << 10
+	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 	if err != nil {
 		return err
 	}

@@ -135,8 +135,8 @@ type configSection struct {
 }
 
 func sectionNames() (names []string) {
-	for _, p := range configSections {
-		names = append(names, p.name)
+	for _, section := range configSections {
+		names = append(names, section.name)
 	}
 	return names
 }
@@ -209,7 +209,8 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 	data.Shop = strings.Join(append(shop, strconv.Quote(p.Prefix+".*.shop.>")), ", ")
 	for i, s := range p.Streams() {
 		publish, _ := jetstream.Permissions(s.API, s.Name, inbox)
-		data.Publish, ticks = append(data.Publish, publish...), append(ticks, jetstream.TickSubject(s.Subjects))
+		data.Publish = append(data.Publish, publish...)
+		ticks = append(ticks, jetstream.TickSubject(s.Subjects))
 		if s.Replicas == 0 {
 			s.Replicas = 3
 		}

@@ -106,7 +106,9 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 }
 
 func checkOutages(c simulate.Config, rateSet bool) error {
-	switch every, length := c.OutageEvery, c.OutageLength; {
+	every := c.OutageEvery
+	length := c.OutageLength
+	switch {
 	case every < 0 || length < 0:
 		return fmt.Errorf("--outage-every=%v and --outage-length=%v must not be negative", every, length)
 	case every == 0 && length == 0:

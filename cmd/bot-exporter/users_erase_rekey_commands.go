@@ -139,7 +139,8 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 				load = storage.LoadKey
 				path = *state.keyFile
 			}
-			if cfg.KPIs.Session.Key, cfg.KeyID, err = load(path); err != nil {
+			cfg.KPIs.Session.Key, cfg.KeyID, err = load(path)
+			if err != nil {
 				return err
 			}
 			erased, err := exporter.Erase(cfg, store, users, begin)
@@ -181,8 +182,8 @@ func spellings(line string) []string {
 func notFound(lines [][]string, users []exporter.UserRef) string {
 	// The input may name a user twice, so treat an ID as found if any of its entries was found.
 	found := map[string]bool{}
-	for _, p := range users {
-		found[p.User] = found[p.User] || p.Found
+	for _, user := range users {
+		found[user.User] = found[user.User] || user.Found
 	}
 	var missing []string
 	// Merge consecutive lines with unknown users into ranges. The variable first holds the line

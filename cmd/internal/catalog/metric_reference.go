@@ -72,7 +72,9 @@ func ambiguousLabels(modules []*collectors.Module) map[string]bool {
 		for _, d := range modules[i].Defs {
 			for _, l := range d.Labels {
 				text, ok := found[l.Name]
-				ambiguous[l.Name] = ambiguous[l.Name] || ok && text != describeValues(l)
+				if ok && text != describeValues(l) {
+					ambiguous[l.Name] = true
+				}
 				found[l.Name] = describeValues(l)
 			}
 		}
@@ -83,10 +85,11 @@ func ambiguousLabels(modules []*collectors.Module) map[string]bool {
 // describeValues describes the values that a label can have. It returns "" if they are
 // unrestricted.
 func describeValues(l metric.Label) string {
+	const maxListedNumbers = 4
 	switch {
 	case l.Limit > 0:
 		return fmt.Sprintf("up to %d values by default", l.Limit)
-	case len(l.Values) > 4 && l.Values[0] < "2": // Numeric values, such as hours, are shown as a range.
+	case len(l.Values) > maxListedNumbers && l.Values[0] < "2": // Numeric values, such as hours, are shown as a range.
 		return fmt.Sprintf("`%s` to `%s`", l.Values[0], l.Values[len(l.Values)-1])
 	case len(l.Values) > 0:
 		return "`" + strings.Join(l.Values, "` `") + "`"
@@ -109,20 +112,20 @@ type nameGroups struct {
 	names map[string][]string
 }
 
-func (l *nameGroups) add(text, name string) {
-	if text == "" || slices.Contains(l.names[text], name) {
+func (g *nameGroups) add(text, name string) {
+	if text == "" || slices.Contains(g.names[text], name) {
 		return
 	}
-	if l.names[text] == nil {
-		l.texts = append(l.texts, text)
+	if g.names[text] == nil {
+		g.texts = append(g.texts, text)
 	}
-	l.names[text] = append(l.names[text], name)
+	g.names[text] = append(g.names[text], name)
 }
 
-func (l *nameGroups) String() string {
+func (g *nameGroups) String() string {
 	var b strings.Builder
-	for _, text := range l.texts {
-		fmt.Fprintf(&b, "* %s: %s\n", strings.Join(l.names[text], ", "), text)
+	for _, text := range g.texts {
+		fmt.Fprintf(&b, "* %s: %s\n", strings.Join(g.names[text], ", "), text)
 	}
 	return b.String()
 }

@@ -112,7 +112,7 @@ func (s *segmentName) Set(text string) error {
 // File returns the name of the input file, which is "-" for standard input and "" if there is none.
 func (f *AnalysisFlags) File() (string, error) {
 	switch {
-	case len(f.files) > 1 || len(f.files) == 1 && f.events != "":
+	case len(f.Files()) > 1:
 		return "", errors.New("more than one input file given; pass a single file, either as an argument or with --events")
 	case len(f.files) == 1:
 		return cmp.Or(f.files[0], "-"), nil

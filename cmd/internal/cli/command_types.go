@@ -34,7 +34,7 @@ func JoinError(err *error, f func() error) { *err = errors.Join(*err, f()) }
 
 // IgnoreCanceled returns nil if err only reports that ctx is done, and err otherwise.
 func IgnoreCanceled(ctx context.Context, err error) error {
-	if ctx.Err() != nil && (errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err())) {
+	if errors.Is(err, context.Cause(ctx)) || errors.Is(err, ctx.Err()) {
 		return nil
 	}
 	return err

@@ -26,9 +26,11 @@ type lenientValue struct{ kingpin.Value }
 func (v lenientValue) Set(text string) error {
 	text = strings.TrimRight(text, "\r") // Environment files with Windows line endings leave an invisible carriage return.
 	err := v.Value.Set(text)
-	// Retry with a normalized spelling, and then with the unit B appended, so that a size without a
-	// unit means bytes.
-	if err != nil && (v.Value.Set(normalizeValue(text)) == nil || strings.TrimSpace(text) != "" && v.Value.Set(text+"B") == nil) {
+	if err == nil || v.Value.Set(normalizeValue(text)) == nil {
+		return nil
+	}
+	// A size without a unit means bytes.
+	if strings.TrimSpace(text) != "" && v.Value.Set(text+"B") == nil {
 		return nil
 	}
 	return err

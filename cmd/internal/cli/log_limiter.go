@@ -74,9 +74,11 @@ func (l *LogLimiter) WithGroup(name string) slog.Handler {
 func (l *logCounts) count(text string, now time.Time) (pass bool, dropped int) {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	if over := now.Sub(l.since) >= logPeriod; over || !l.on.Load() {
-		dropped, l.dropped = l.dropped, 0
-		if over {
+	periodEnded := now.Sub(l.since) >= logPeriod
+	if periodEnded || !l.on.Load() {
+		dropped = l.dropped
+		l.dropped = 0
+		if periodEnded {
 			l.since = now
 			l.texts = map[string]int{}
 		}

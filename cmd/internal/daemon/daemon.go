@@ -64,7 +64,7 @@ type combinedHealth struct {
 	broker interface{ Healthy() bool }
 }
 
-func (p combinedHealth) Healthy() bool { return p.Engine.Healthy() && p.broker.Healthy() }
+func (h combinedHealth) Healthy() bool { return h.Engine.Healthy() && h.broker.Healthy() }
 
 // run starts all components and blocks until ctx is canceled or a component fails. The components
 // that process events stop first, and the connections and the store are closed last.
@@ -156,8 +156,11 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		return cli.IgnoreCanceled(ctx, err)
 	}
 	defer nc.Close()
-	d.source.Logger, d.source.Report, d.source.MaxEventSize = log, d.reportFunc(engine), d.cfg.Events.MaxSize
-	d.source.StaleConsumer, d.source.OnCreateConsumer = store.Consumer(), func(name string) {
+	d.source.Logger = log
+	d.source.Report = d.reportFunc(engine)
+	d.source.MaxEventSize = d.cfg.Events.MaxSize
+	d.source.StaleConsumer = store.Consumer()
+	d.source.OnCreateConsumer = func(name string) {
 		if err := store.SaveConsumer(name); err != nil {
 			log.Warn("failed to save the consumer name; if the exporter is killed, its NATS consumer will remain until it expires", "err", err)
 		}
@@ -291,7 +294,8 @@ func (d *daemon) runReceiver(ctx context.Context, engine *exporter.Engine) error
 // addNoServerHint adds advice on starting a NATS server if err means that none is running at the
 // default URL. It also logs the advice once.
 func (d *daemon) addNoServerHint(err error) error {
-	if (errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, nats.ErrNoServers)) && slices.Equal(d.nats.URLs, []string{cli.DefaultServer}) {
+	noServer := errors.Is(err, syscall.ECONNREFUSED) || errors.Is(err, nats.ErrNoServers)
+	if noServer && slices.Equal(d.nats.URLs, []string{cli.DefaultServer}) {
 		d.noServerHint.Do(func() {
 			d.log.Warn("no NATS server is reachable at the default URL; start a server, set --nats.url, or use --nats.embedded to run a " +
 				"built-in server")
@@ -317,17 +321,26 @@ func (d *daemon) loadKey() (err error) {
 // server's clock offset.
 func (d *daemon) reportFunc(engine *exporter.Engine) func(jetstream.Report) {
 	return func(r jetstream.Report) {
-		engine.SetAdvice(slices.DeleteFunc(r.Advice, func(a stream.Advice) bool {
-			// Do not advise more replicas for the embedded server. It is a single server by design,
-			// and syncs every message to disk.
-			// Nor question a retention that was chosen for it: no events arrive while the exporter is down.
-			return d.embedded != nil && (a.Setting == "num_replicas" || a.Setting == "max_age" && d.maxAge > 0)
-		}))
+		engine.SetAdvice(slices.DeleteFunc(r.Advice, d.isNeedlessAdvice))
 		engine.SetOriginLag(r.OriginLag)
 		if r.HasClockOffset {
 			engine.SetBrokerClockOffset(r.ClockOffset)
 		}
 	}
+}
+
+// isNeedlessAdvice reports whether advice on the stream does not apply because the server is embedded.
+func (d *daemon) isNeedlessAdvice(a stream.Advice) bool {
+	if d.embedded == nil {
+		return false
+	}
+	switch a.Setting {
+	case "num_replicas":
+		return true // It is a single server by design, and syncs every message to disk.
+	case "max_age":
+		return d.maxAge > 0 // The user may choose a short retention, because no events arrive while the exporter is down.
+	}
+	return false
 }
 
 // embeddedConfig configures a NATS server that keeps its streams under the storage path dir.

@@ -229,8 +229,11 @@ const abortTimeout = 3 * time.Second
 
 // serve accepts events until ctx is canceled and clients have stopped sending.
 func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) error {
-	c.Tokens, c.Prices, c.MaxOTLPBytes = *r.tokens, *r.prices, r.maxOTLPBytes()
-	c.Chats.Bots, c.Chats.HandoverTools = cli.SplitList(*r.chatBots), cli.SplitList(*r.handoverTools)
+	c.Tokens = *r.tokens
+	c.Prices = *r.prices
+	c.MaxOTLPBytes = r.maxOTLPBytes()
+	c.Chats.Bots = cli.SplitList(*r.chatBots)
+	c.Chats.HandoverTools = cli.SplitList(*r.handoverTools)
 	c.Attributes = span.AttributeNames{
 		Conversation: cli.SplitNames(r.attributes.Conversation), User: cli.SplitNames(r.attributes.User),
 		Version: cli.SplitNames(r.attributes.Version), Segment: cli.SplitNames(r.attributes.Segment),

@@ -13,7 +13,11 @@ import (
 func (r *receiver) url() *url.URL {
 	var u *url.URL
 	for _, l := range r.listeners {
-		if address, ok := l.Addr().(*net.TCPAddr); ok && (u == nil || !address.IP.IsLoopback()) {
+		address, ok := l.Addr().(*net.TCPAddr)
+		if !ok {
+			continue
+		}
+		if u == nil || !address.IP.IsLoopback() {
 			u = &url.URL{Scheme: r.scheme(), Host: address.String(), Path: "/"}
 		}
 	}

@@ -111,7 +111,7 @@ func (h *historyReports) source() (*report.History, error) {
 	if status.Phase != exporter.PhaseLive {
 		source.Warnings = append(source.Warnings, "The exporter is not reading the stream at the moment, so the newest events may be "+
 			"missing. Its status page shows the reason.")
-	} else if until := h.engine.HistoryMissedUntil(); until != 0 {
+	} else if h.engine.HistoryMissedUntil() != 0 {
 		source.Warnings = append(source.Warnings, fmt.Sprintf("The days before the upgrade are incomplete. For the reason, search the "+
 			"exporter's log for %q.", fillFailed))
 	}

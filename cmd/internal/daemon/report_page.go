@@ -61,7 +61,8 @@ func (d *daemon) newReporter(engine *exporter.Engine, store exporter.Store) (*we
 	}
 	h := &historyReports{engine: engine, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(engine), log: d.log.Logger}
 	h.fill = newHistoryFill(engine, store, h.stream, h.log)
-	c.Make, c.Why = h.make, h.onlyForStoredEvents(c.Why)
+	c.Make = h.make
+	c.Why = h.onlyForStoredEvents(c.Why)
 	return web.NewReporter(c), h.fill
 }
 
@@ -88,7 +89,8 @@ func partitionWarning(cfg config.Config) []string {
 type prometheusReports struct{ source *report.Prometheus }
 
 func (p prometheusReports) make(ctx context.Context, o report.Options, _ func(done, all uint64)) (*report.Report, error) {
-	source, api := *p.source, &watchedAPI{API: p.source.API}
+	api := &watchedAPI{API: p.source.API}
+	source := *p.source
 	source.API = api
 	return makeReport(ctx, &source, o, &api.failed)
 }

@@ -137,7 +137,7 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	if *f.tick != 0 && *f.tick < time.Second {
 		return nil, fmt.Errorf("--nats.tick=%s must be at least 1s, or 0s to disable ticks", *f.tick)
 	}
-	if g := *f.grafana; g != nil && (g.Host == "" || g.User != nil || g.Scheme != "http" && g.Scheme != "https") {
+	if *f.grafana != nil && !isSafeLink(*f.grafana) {
 		return nil, errors.New("--web.grafana-url must be an http:// or https:// URL with a host; it must not contain credentials, " +
 			"because the status page shows the URL")
 	}
@@ -167,7 +167,8 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		webOptions: web.Options{ReloadHosts: *f.reloadHosts, Grafana: *f.grafana},
 		httpReload: *f.lifecycle, webFlags: f.web, debugAddress: *f.debug, report: *f.report,
 	}
-	d.maxAge, d.webOptions.SettingFlags = *f.maxAge, f.settings.SuggestedFlags(cfg)
+	d.maxAge = *f.maxAge
+	d.webOptions.SettingFlags = f.settings.SuggestedFlags(cfg)
 	d.webOptions.TypePrefix = cfg.Events.TypePrefix
 	if f.maxBytesIsSet() {
 		d.limits = append(d.limits, maxBytesLimit(source.Stream, f.maxBytes()))
@@ -182,7 +183,8 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 	}
 	if *f.embedded {
 		d.embedded = embeddedConfig(*f.storage, *f.address, log.Logger)
-		d.embedded.Mappings, d.embedded.MaxStreamBytes = mappings, f.maxBytes()
+		d.embedded.Mappings = mappings
+		d.embedded.MaxStreamBytes = f.maxBytes()
 		if !f.tickIsSet() {
 			d.quietTick = defaultQuietTick
 		}
@@ -203,12 +205,19 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		if err := f.receiver.listen(); err != nil {
 			return nil, err
 		}
-		d.receiver, d.webOptions.Receiver = f.receiver, f.receiver.url()
+		d.receiver = f.receiver
+		d.webOptions.Receiver = f.receiver.url()
 		d.webOptions.SendCommand = sampleEventCommand(d.webOptions.Receiver, cfg.Events.TypePrefix)
 		d.webOptions.Warnings = f.receiver.warnings
 		d.webOptions.SpanSummary = f.receiver.spanSummary
 	}
 	return d, nil
+}
+
+// isSafeLink reports whether u is a complete HTTP or HTTPS URL without credentials.
+func isSafeLink(u *url.URL) bool {
+	isHTTP := u.Scheme == "http" || u.Scheme == "https"
+	return isHTTP && u.Host != "" && u.User == nil
 }
 
 // checkListeners validates the listen addresses, so that a typo is reported before anything starts.

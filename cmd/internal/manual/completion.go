@@ -54,7 +54,8 @@ func (m *Manual) completionContexts() []*completionContext {
 	at := func(path string) *completionContext {
 		i := slices.IndexFunc(contexts, func(c *completionContext) bool { return c.Path == path })
 		if i < 0 {
-			i, contexts = len(contexts), append(contexts, &completionContext{Path: path, Flags: flagCandidates(m.globalFlags())})
+			i = len(contexts)
+			contexts = append(contexts, &completionContext{Path: path, Flags: flagCandidates(m.globalFlags())})
 		}
 		return contexts[i]
 	}

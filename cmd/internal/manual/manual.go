@@ -176,13 +176,14 @@ const natsPrefix = "nats."
 
 // sharedNATSFlags returns the NATS flags that more than two commands define identically.
 func (m *Manual) sharedNATSFlags() []flag {
+	const minUses = 3
 	var shared []flag
 	uses := map[string]int{}
 	for _, c := range m.allCommands() {
 		for _, f := range c.flags {
 			if key := f.syntax() + f.description(); strings.HasPrefix(f.Name, natsPrefix) {
 				uses[key]++
-				if uses[key] == 3 {
+				if uses[key] == minUses {
 					shared = append(shared, f)
 				}
 			}
