@@ -25,7 +25,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
-	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -134,7 +133,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		d.nats.Embedded = broker
 		url := d.nats.Embedded.URL()
 		log.Info("started NATS server", "url", url)
-		engine.Registry().MustRegister(storageCollector{broker})
+		engine.Registry().MustRegister(storageCollector{broker.Usage})
 		d.webOptions.Storage = func() *web.StorageProblem { return storageProblem(broker.Usage(), d.source.Stream) }
 		if d.onBroker != nil {
 			if err := d.onBroker(broker); err != nil {
@@ -217,7 +216,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		saved := engine.Position()
 		limits.apply(ctx, saved)
 		background.Go(func() { limits.retry(ctx, engine, saved) })
-		background.Go(func() { d.logStorageProblems(ctx, broker) })
+		background.Go(func() { d.logStorageProblems(ctx, broker.Usage) })
 	} else {
 		background.Go(func() { d.warnAboutIgnoredLimits(ctx, nc) })
 	}
@@ -282,13 +281,14 @@ func (d *daemon) runReceiver(ctx context.Context, engine *exporter.Engine) error
 		return cli.IgnoreCanceled(ctx, err)
 	}
 	defer nc.Close()
-	chats := receive.ChatConfig{EventStream: d.source.Stream, MaxPast: d.cfg.KPIs.Session.MaxPast, MaxFuture: d.cfg.KPIs.Session.MaxFuture}
-	if chats.Conn, err = jetstream.Connect(ctx, jetstream.Config{Embedded: d.nats.Embedded, Name: "bot-exporter receive, chats"}); err != nil {
+	c := receiverConfig(d.cfg, d.source, d.subjectPrefix, log)
+	c.Metrics = engine.Registry()
+	c.Chats.Conn, err = jetstream.Connect(ctx, jetstream.Config{Embedded: d.nats.Embedded, Name: "bot-exporter receive, chats"})
+	if err != nil {
 		return cli.IgnoreCanceled(ctx, err)
 	}
-	defer chats.Conn.Close()
-	return d.receiver.serve(ctx, nc, receive.Config{Events: d.cfg.Events, Subject: d.subjectPrefix, Log: log, Metrics: engine.Registry(),
-		Chats: chats})
+	defer c.Chats.Conn.Close()
+	return d.receiver.serve(ctx, nc, c)
 }
 
 // addNoServerHint adds advice on starting a NATS server if err means that none is running at the

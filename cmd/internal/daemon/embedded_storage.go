@@ -52,7 +52,7 @@ func storageProblem(u embedded.Usage, streamName string) *web.StorageProblem {
 
 // logStorageProblems logs when the embedded server is running out of storage, and again when it has
 // run out. It returns when ctx is canceled.
-func (d *daemon) logStorageProblems(ctx context.Context, broker *embedded.Server) {
+func (d *daemon) logStorageProblems(ctx context.Context, usage func() embedded.Usage) {
 	tick := time.NewTicker(time.Second)
 	defer tick.Stop()
 	var before *web.StorageProblem
@@ -62,7 +62,7 @@ func (d *daemon) logStorageProblems(ctx context.Context, broker *embedded.Server
 			return
 		case <-tick.C:
 		}
-		p := storageProblem(broker.Usage(), d.source.Stream)
+		p := storageProblem(usage(), d.source.Stream)
 		wasFull := before != nil && before.Full
 		switch {
 		case p == nil:
@@ -76,7 +76,7 @@ func (d *daemon) logStorageProblems(ctx context.Context, broker *embedded.Server
 }
 
 // storageCollector exports the storage usage of the embedded server.
-type storageCollector struct{ broker *embedded.Server }
+type storageCollector struct{ usage func() embedded.Usage }
 
 // Describe implements prometheus.Collector.
 func (c storageCollector) Describe(ch chan<- *prometheus.Desc) { prometheus.DescribeByCollect(c, ch) }
@@ -86,7 +86,7 @@ func (c storageCollector) Collect(ch chan<- prometheus.Metric) {
 	send := func(d *metric.Def, value float64) {
 		ch <- prometheus.MustNewConstMetric(prometheus.NewDesc(d.Name, d.Help, nil, nil), prometheus.GaugeValue, value)
 	}
-	u := c.broker.Usage()
+	u := c.usage()
 	send(self.StorageUsed, float64(u.Used))
 	send(self.StorageLimit, float64(u.Limit))
 	send(self.StorageRatio, u.Ratio())

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log/slog"
 	"net"
 	"net/http"
 	"os"
@@ -20,6 +21,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
@@ -227,8 +230,15 @@ const drainTimeout = 15 * time.Second
 // requests receive a response that tells them to retry.
 const abortTimeout = 3 * time.Second
 
-// serve accepts events until ctx is canceled and clients have stopped sending.
-func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) error {
+// receiverConfig returns the part of a receiver's configuration that must agree with the exporter.
+func receiverConfig(cfg config.Config, source jetstream.Options, subject string, log *slog.Logger) receive.Config {
+	session := cfg.KPIs.Session
+	chats := receive.ChatConfig{API: source.API, EventStream: source.Stream, MaxPast: session.MaxPast, MaxFuture: session.MaxFuture}
+	return receive.Config{Events: cfg.Events, Subject: subject, Log: log, Chats: chats}
+}
+
+// applyFlags copies the values of the --receive.* flags to c.
+func (r *receiver) applyFlags(c *receive.Config) {
 	c.Tokens = *r.tokens
 	c.Prices = *r.prices
 	c.MaxOTLPBytes = r.maxOTLPBytes()
@@ -238,6 +248,11 @@ func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) e
 		Conversation: cli.SplitNames(r.attributes.Conversation), User: cli.SplitNames(r.attributes.User),
 		Version: cli.SplitNames(r.attributes.Version), Segment: cli.SplitNames(r.attributes.Segment),
 	}
+}
+
+// serve accepts events until ctx is canceled and clients have stopped sending.
+func (r *receiver) serve(ctx context.Context, nc *nats.Conn, c receive.Config) error {
+	r.applyFlags(&c)
 	c.Stopping = ctx.Done()
 	if r.listeners == nil && *r.web.WebSystemdSocket {
 		if err := r.listenOnSystemdSockets(); err != nil {

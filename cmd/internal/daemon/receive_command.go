@@ -10,7 +10,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/receive"
 )
 
 // ReceiveCommand registers the receive command, which accepts events over HTTP and publishes them
@@ -61,17 +60,18 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 			return 1, cli.IgnoreCanceled(ctx, err)
 		}
 		defer nc.Close()
-		chats := receive.ChatConfig{API: source.API, EventStream: source.Stream, Failed: &jetstream.LastError{},
-			MaxPast: cfg.KPIs.Session.MaxPast, MaxFuture: cfg.KPIs.Session.MaxFuture}
+		c := receiverConfig(cfg, source, subject, log.Logger)
+		c.Chats.Failed = &jetstream.LastError{}
 		spanConfig := broker.ConnectionConfig("bot-exporter receive, chats", nil)
-		spanConfig.Observer.Failed = chats.Failed.Set
-		if chats.Conn, err = jetstream.Connect(ctx, spanConfig); err != nil {
+		spanConfig.Observer.Failed = c.Chats.Failed.Set
+		c.Chats.Conn, err = jetstream.Connect(ctx, spanConfig)
+		if err != nil {
 			return 1, cli.IgnoreCanceled(ctx, err)
 		}
-		defer chats.Conn.Close()
+		defer c.Chats.Conn.Close()
 		log.Limiter.On()
 		go relaxGC(ctx, func() bool { return false })
-		return 0, r.serve(ctx, nc, receive.Config{Events: cfg.Events, Subject: subject, Log: log.Logger, Chats: chats})
+		return 0, r.serve(ctx, nc, c)
 	}
 }
 

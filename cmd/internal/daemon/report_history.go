@@ -73,8 +73,12 @@ func (h *historyReports) make(ctx context.Context, o report.Options, progress fu
 // waitForEvents waits until the history has the messages that are known to be in the stream. It does not wait for an
 // engine or a fill that has failed.
 func (h *historyReports) waitForEvents(ctx context.Context, progress func(done, all uint64)) error {
-	start := h.engine.Status()
-	for status := start; ; status = h.engine.Status() {
+	return waitForEngineAndFill(ctx, h.engine.Status, h.fill, progress)
+}
+
+func waitForEngineAndFill(ctx context.Context, current func() exporter.Status, fill *historyFill, progress func(done, all uint64)) error {
+	start := current()
+	for status := start; ; status = current() {
 		switch seq := status.Position.Seq; {
 		case status.Reason != "":
 			return nil
@@ -82,8 +86,8 @@ func (h *historyReports) waitForEvents(ctx context.Context, progress func(done, 
 			done := seq - min(seq, start.Position.Seq)
 			progress(done, done+status.Remaining)
 		case status.Pending > 0 && seq < start.Position.Seq+start.Pending:
-		case h.fill.pending.Load():
-			progress(h.fill.done.Load(), h.fill.all.Load())
+		case fill.pending.Load():
+			progress(fill.done.Load(), fill.all.Load())
 		default:
 			return nil
 		}

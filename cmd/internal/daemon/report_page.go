@@ -52,18 +52,23 @@ func (d *daemon) newReporter(engine *exporter.Engine, store exporter.Store) (*we
 	if !d.report.enabled {
 		return nil, nil
 	}
+	c, fill := d.reportConfig(engine, store)
+	return web.NewReporter(c), fill
+}
+
+func (d *daemon) reportConfig(engine *exporter.Engine, store exporter.Store) (web.ReportConfig, *historyFill) {
 	session := engine.ConfiguredSettings().KPIs.Session
 	c := web.ReportConfig{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger}
 	c.Why = analysis.SuggestWhy(slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags))
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = prometheusReports{source}.make
-		return web.NewReporter(c), nil
+		return c, nil
 	}
 	h := &historyReports{engine: engine, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(engine), log: d.log.Logger}
 	h.fill = newHistoryFill(engine, store, h.stream, h.log)
 	c.Make = h.make
 	c.Why = h.onlyForStoredEvents(c.Why)
-	return web.NewReporter(c), h.fill
+	return c, h.fill
 }
 
 // makeReport calculates a report. The source must set *failed if it cannot be read. Any other error means
