@@ -19,11 +19,15 @@ import (
 )
 
 func TestDemoStoryCoversLastWeekAndLastMonthOnEveryDay(t *testing.T) {
+	step := time.Hour
+	if testing.Short() {
+		step = 23 * time.Hour // This still reaches every day and every hour of the day.
+	}
 	// Daylight saving time changes at midnight in Santiago, and by half an hour on Lord Howe Island.
 	for _, name := range []string{"UTC", "Europe/Berlin", "Pacific/Kiritimati", "America/Santiago", "Australia/Lord_Howe"} {
 		zone, err := time.LoadLocation(name)
 		require.NoError(t, err)
-		for now := time.Date(2026, 1, 1, 0, 0, 0, 0, zone); now.Year() == 2026; now = now.Add(time.Hour) {
+		for now := time.Date(2026, 1, 1, 0, 0, 0, 0, zone); now.Year() == 2026; now = now.Add(step) {
 			s := newDemoStory(now)
 			_, lastWeek := now.AddDate(0, 0, -7).ISOWeek()
 			for _, at := range []time.Time{s.release.At, s.release.Rollback, s.outageStart, s.outageEnd} {
@@ -40,6 +44,7 @@ func TestDemoStoryCoversLastWeekAndLastMonthOnEveryDay(t *testing.T) {
 }
 
 func TestDemoHistoryIsBoundedAtAnyRate(t *testing.T) {
+	testutil.Slow(t)
 	story, events := newDemoStory(time.Date(2026, 3, 15, 23, 59, 0, 0, time.UTC)), 0 // The history is longest on Sunday night.
 	for range story.simulator(1, 1e9).Until(story.now) {
 		events++
@@ -60,6 +65,9 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 		{"America/New_York", "2025-11-09 23:59:59"}, // Sunday
 	} {
 		t.Run(c.now, func(t *testing.T) {
+			if testing.Short() && seed > 0 {
+				t.Skip("the other days run the same code on other dates: run them with make check")
+			}
 			zone, err := time.LoadLocation(c.zone)
 			require.NoError(t, err)
 			now, err := time.ParseInLocation(time.DateTime, c.now, zone)
