@@ -35,7 +35,7 @@ func TestBackfillContinuesAfterTheLastEventOnlyIfAskedOrForAChatLog(t *testing.T
 		"chat log":              {chatLog, "2026-03-02T10:00:00Z", 1},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, out, log := runProgram(t, "", strings.Fields("backfill --step=1h "+c.args)...)
+			code, out, log := runCommand(t, "", strings.Fields("backfill --step=1h "+c.args)...)
 			require.Zero(t, code, log)
 			ready := submatches(regexp.MustCompile(`(?m)^bot_exporter_ready 1 (\d+)$`), out)
 			last := ready[len(ready)-1][0]
@@ -55,7 +55,7 @@ func TestBackfillOfAnEventFileWritesTheSameStepsInEveryFormat(t *testing.T) {
 	events := unfinishedChat(t, "08:10:00")
 	for format, output := range map[string]string{"openmetrics": "-", "blocks": t.TempDir(), "remote-write": "http://127.0.0.1:1/"} {
 		t.Run(format, func(t *testing.T) {
-			code, out, log := runProgram(t, "", "backfill", events, "--dry-run", "--step=1h", "--to="+format, "--output="+output)
+			code, out, log := runCommand(t, "", "backfill", events, "--dry-run", "--step=1h", "--to="+format, "--output="+output)
 			require.Zero(t, code, log)
 			require.Contains(t, out, " at 2 steps")
 		})
@@ -65,7 +65,7 @@ func TestBackfillOfAnEventFileWritesTheSameStepsInEveryFormat(t *testing.T) {
 func TestBackfillOfAnEventFileDoesNotRunIntoLaterSamples(t *testing.T) {
 	data := t.TempDir()
 	for _, clock := range []string{"11:10:00", "08:10:00"} {
-		code, _, log := runProgram(t, "", "backfill", unfinishedChat(t, clock), "--format=blocks", "--output="+data)
+		code, _, log := runCommand(t, "", "backfill", unfinishedChat(t, clock), "--format=blocks", "--output="+data)
 		require.Zero(t, code, log)
 	}
 }

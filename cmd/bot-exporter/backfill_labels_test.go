@@ -12,7 +12,7 @@ func TestBackfillLetsAMetricKeepItsOwnLabel(t *testing.T) {
 	const call = `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.tool.called","time":"2026-03-02T08:00:00Z",` +
 		`"data":{"bot":"b","channel":"web","tool":"search","error":%q}}` + "\n"
 	events := fmt.Sprintf(call, 1, "") + fmt.Sprintf(call, 2, "timeout") + chatsWith(1, `"user":"u","segment":"acme"`, `"segment":"acme"`)
-	code, out, log := runProgram(t, events, "backfill", "-", "--step=1h", "--to=2026-03-03", "--label=segment=eu,error=timeout,kind=x")
+	code, out, log := runCommand(t, events, "backfill", "-", "--step=1h", "--to=2026-03-03", "--label=segment=eu,error=timeout,kind=x")
 	require.Zero(t, code, log)
 
 	require.Regexp(t, `(?m)^bot_messages_total{.*segment="eu"`, out)
@@ -27,7 +27,7 @@ func TestBackfillLetsAMetricKeepItsOwnLabel(t *testing.T) {
 func TestBackfillFindsExistingSeriesThatKeptTheirOwnLabel(t *testing.T) {
 	data := t.TempDir()
 	backfill := func(events, flags string) (code int, out, log string) {
-		return runProgram(t, events, strings.Fields("backfill - --format=blocks --output="+data+" "+flags)...)
+		return runCommand(t, events, strings.Fields("backfill - --format=blocks --output="+data+" "+flags)...)
 	}
 	events := chatsWith(20, `"user":"u-#"`, `"message":"m-#"`)
 	code, _, log := backfill(events, "--label=bot=other")

@@ -55,7 +55,7 @@ func TestSettingsThatAReleaseAcceptedStayValid(t *testing.T) {
 	for _, c := range releasedSettings {
 		t.Run(c.name, func(t *testing.T) {
 			path := writeTempFile(t, "config.yml", c.file)
-			code, out, stderr := runProgram(t, "", "check-config", "--config.file="+path)
+			code, out, stderr := runCommand(t, "", "check-config", "--config.file="+path)
 			require.Zero(t, code, stderr)
 			require.Contains(t, out, c.inForce)
 			if c.warning == "" {
@@ -88,7 +88,7 @@ func TestCommandsThatAReleaseAcceptedStillSucceed(t *testing.T) {
 			if name, value, ok := strings.Cut(c.variable, "="); ok {
 				t.Setenv(name, value)
 			}
-			code, _, stderr := runProgram(t, "", strings.Fields(strings.NewReplacer("EVENTS", sample, "DIR", t.TempDir()).Replace(c.args))...)
+			code, _, stderr := runCommand(t, "", strings.Fields(strings.NewReplacer("EVENTS", sample, "DIR", t.TempDir()).Replace(c.args))...)
 			require.Zero(t, code, stderr)
 			require.Contains(t, stderr, c.warning)
 		})
@@ -106,7 +106,7 @@ func TestOutputFilesKeepTheirReleasedFormat(t *testing.T) {
 		t.Run(c.file, func(t *testing.T) {
 			write := func(flags ...string) (content []byte, stderr string) {
 				path := filepath.Join(t.TempDir(), c.file)
-				code, _, stderr := runProgram(t, "", append(append(strings.Fields(c.command), sample, "--output="+path), flags...)...)
+				code, _, stderr := runCommand(t, "", append(append(strings.Fields(c.command), sample, "--output="+path), flags...)...)
 				require.Zero(t, code, stderr)
 				content, err := os.ReadFile(path)
 				require.NoError(t, err)
@@ -130,7 +130,7 @@ func TestLargeEventFileNeedsNoTemporaryDirectory(t *testing.T) {
 		events.WriteString(eventLine(i, "message.user", strings.Repeat("c", 100), `,"user":"u"`))
 	}
 	t.Setenv("TMPDIR", filepath.Join(t.TempDir(), "missing"))
-	code, out, stderr := runProgram(t, events.String(), "report", "-", "--from=2026-03", "--to=2026-03", "--format=csv")
+	code, out, stderr := runCommand(t, events.String(), "report", "-", "--from=2026-03", "--to=2026-03", "--format=csv")
 	require.Zero(t, code, stderr)
 	require.Contains(t, out, ",Messages of users,count,250000,")
 	require.Equal(t, 1, strings.Count(stderr, "sorted the events in memory"), stderr)
@@ -149,7 +149,7 @@ func TestReceiverIgnoresAnInheritedDebugAddressThatIsInUse(t *testing.T) {
 
 func TestDemoIgnoresAnInheritedPublicReceiverAddress(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS", ":0")
-	p := startProgram(t, "demo", "--chats-per-hour=1", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0")
+	p := startProgram(t, "demo", "--chats-per-hour=0.01", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0")
 	p.Find(regexp.MustCompile(`(Press Ctrl-C)`))
 	require.Zero(t, p.Stop(os.Interrupt))
 	require.Contains(t, p.Err.String(), "ignoring BOT_EXPORTER_RECEIVE_LISTEN_ADDRESS=:0")
@@ -235,14 +235,14 @@ func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
 		} {
 			t.Run(prefix+" "+c.name, func(t *testing.T) {
 				t.Setenv(prefix+c.variable, c.path)
-				code, _, stderr := runProgram(t, "", "check-config")
+				code, _, stderr := runCommand(t, "", "check-config")
 				require.Zero(t, code, "a path from the environment must not change the exit code: %s", stderr)
 				require.Contains(t, stderr, c.stderr)
 				require.NotContains(t, stderr, "shop2")
 			})
 			flag := flagPrefix + map[string]string{"TOKENS_FILE": "tokens-file", "PRICES_FILE": "prices.file"}[c.variable]
 			t.Run(flag+" "+c.name, func(t *testing.T) {
-				code, _, stderr := runProgram(t, "", "check-config", flag+"="+c.path)
+				code, _, stderr := runCommand(t, "", "check-config", flag+"="+c.path)
 				require.Equal(t, c.code, code, stderr)
 				require.Contains(t, stderr, c.stderr)
 			})

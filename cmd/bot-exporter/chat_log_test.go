@@ -107,7 +107,7 @@ func TestReportByDayHasNoBreakdowns(t *testing.T) {
 
 func TestLastChatsOfAChatLogStayOpenUntilTheirTimeout(t *testing.T) {
 	now := time.Now().Add(-time.Minute).UTC().Format(time.RFC3339)
-	code, metrics, _ := runProgram(t, "chat,role,time\nc,user,"+now+"\n", "replay", "--channel=whatsapp", "-")
+	code, metrics, _ := runCommand(t, "chat,role,time\nc,user,"+now+"\n", "replay", "--channel=whatsapp", "-")
 	require.Zero(t, code)
 	require.Contains(t, metrics, `bot_chats_open{bot="bot",channel="whatsapp"} 1`)
 }
@@ -115,7 +115,7 @@ func TestLastChatsOfAChatLogStayOpenUntilTheirTimeout(t *testing.T) {
 func TestHTMLReportRepeatsTheWarningsAboutItsInput(t *testing.T) {
 	events := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T09:00:00Z",` +
 		`"data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}` + "\n{}\n"
-	code, page, log := runProgram(t, events, "report", "--from=2026-03-02", "--to=2026-03-02", "--format=html", "-")
+	code, page, log := runCommand(t, events, "report", "--from=2026-03-02", "--to=2026-03-02", "--format=html", "-")
 	require.Zero(t, code, log)
 	require.Contains(t, log, "rejected events are missing")
 	require.Contains(t, page, "ejected events are missing")

@@ -22,7 +22,7 @@ func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 		event("5", "message.user", `"channel":"voice","chat":"open","user":"secret"`)+
 		event("6", "llm.called", `"channel":"web","provider":"p","model":"m","cost":0.5`)+
 		event("7", "llm.called", `"channel":"web","chat":"+41791234567","provider":"p","model":"m","cost":0.5`))
-	code, out, text := runProgram(t, "", "chats", "--events="+path)
+	code, out, text := runCommand(t, "", "chats", "--events="+path)
 	require.Zero(t, code, text)
 	require.Equal(t, "Not included in any row, because the events belong to no chat: model_calls 1, cost_usd 0.5\n", text)
 	rows := strings.Split(out, "\r\n")
@@ -33,7 +33,7 @@ func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 	require.True(t, strings.HasPrefix(rows[2], "shop,voice,open,2026-03-02T08:00:05Z,0.0,user,abandoned,0,"), rows[2])
 	require.NotContains(t, out, "secret")
 
-	code, out, text = runProgram(t, "", "chats", "--events="+path, "--channel=web", "--format=excel")
+	code, out, text = runCommand(t, "", "chats", "--events="+path, "--channel=web", "--format=excel")
 	require.Zero(t, code, text)
 	out, err := unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().String(out)
 	require.NoError(t, err)
@@ -42,7 +42,7 @@ func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 	require.Contains(t, out, "\t=500000000/1000000000\t\r\n")
 
 	for _, args := range []string{"--from=2026-03-03", "--to=2026-03-01"} {
-		code, out, text = runProgram(t, "", "chats", "--events="+path, args)
+		code, out, text = runCommand(t, "", "chats", "--events="+path, args)
 		require.Zero(t, code, text)
 		require.Len(t, lines(out), 1, args)
 		require.Contains(t, text, "No chats started in the selected period. The available events are from 2026-03-02 08:00 to 2026-03-02 08:00.\n")
@@ -53,7 +53,7 @@ func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 		"--from=soon": `invalid --from: expected a day (2026-12-01), a month (2026-12), a time ("2026-12-01 09:00", 09:00, RFC 3339 or Unix time) or a relative time (7d, yesterday, now-1M/M), but got "soon"`,
 	} {
 		t.Run(args, func(t *testing.T) {
-			code, _, text := runProgram(t, "", append([]string{"chats", "--events=" + path}, strings.Fields(args)...)...)
+			code, _, text := runCommand(t, "", append([]string{"chats", "--events=" + path}, strings.Fields(args)...)...)
 			require.NotZero(t, code, args)
 			require.Contains(t, text, wantText)
 		})
@@ -69,11 +69,11 @@ func TestChatsExportUsesTheConfiguredTimeZone(t *testing.T) {
 			path := writeTempFile(t, "events.ndjson", `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"`+c.at+
 				`","data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`)
 			args := []string{"chats", "--events=" + path, "--time.zone=" + zone, "--from=" + c.day, "--to=" + c.day}
-			code, out, text := runProgram(t, "", args...)
+			code, out, text := runCommand(t, "", args...)
 			require.Zero(t, code, text)
 			require.Contains(t, out, ","+c.csv+",")
 
-			code, out, text = runProgram(t, "", append(args, "--format=excel")...)
+			code, out, text = runCommand(t, "", append(args, "--format=excel")...)
 			require.Zero(t, code, text)
 			out, err := unicode.UTF16(unicode.LittleEndian, unicode.ExpectBOM).NewDecoder().String(out)
 			require.NoError(t, err)
@@ -88,7 +88,7 @@ func TestChatsExportExplainsRowsThatAreNotChats(t *testing.T) {
 			`"data":{"bot":"shop","channel":"web","chat":"` + chat + `","user":"u"}}` + "\n"
 	}
 	path := writeTempFile(t, "events.ndjson", event("message.bot", "greeting")+event("message.user", "question"))
-	code, out, text := runProgram(t, "", "chats", "--events="+path)
+	code, out, text := runCommand(t, "", "chats", "--events="+path)
 	require.Zero(t, code, text)
 	require.Contains(t, out, ",greeting,2026-03-02T08:00:00Z,,,,")
 	require.Equal(t, "Rows without an initiator, which the KPIs do not count as chats because the user never took part: 1 of 2\n", text)

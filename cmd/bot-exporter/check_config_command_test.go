@@ -9,13 +9,13 @@ import (
 )
 
 func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
-	code, out, _ := runProgram(t, "", "check-config")
+	code, out, _ := runCommand(t, "", "check-config")
 	require.Equal(t, 0, code)
 	require.Regexp(t, `\nlimits:\n(  #.*\n)+  bots: 100\n`, out)
-	code, again, _ := runProgram(t, "", "check-config", "--config.file="+writeTempFile(t, "all.yml", out))
+	code, again, _ := runCommand(t, "", "check-config", "--config.file="+writeTempFile(t, "all.yml", out))
 	require.Equal(t, 0, code)
 	require.Equal(t, out, again, "the output must be a valid configuration file")
-	code, out, _ = runProgram(t, "", "check-config", "--format=json", "--time.zone=Europe/Rome", "--config.file="+writeTempFile(t, "c.yml", "limits: {clicks: 9}\n"))
+	code, out, _ = runCommand(t, "", "check-config", "--format=json", "--time.zone=Europe/Rome", "--config.file="+writeTempFile(t, "c.yml", "limits: {clicks: 9}\n"))
 	require.Equal(t, 0, code)
 	var numbers map[string]string
 	require.NoError(t, json.Unmarshal([]byte(out), &numbers))
@@ -56,11 +56,11 @@ func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
 			require.Contains(t, strings.ReplaceAll(printed, "\n! ", "\n"), wantText, text)
 		})
 	}
-	code, out, _ = runProgram(t, "", "check-config", "--log.level=debug", "--checkpoint.interval=5s")
+	code, out, _ = runCommand(t, "", "check-config", "--log.level=debug", "--checkpoint.interval=5s")
 	require.Equal(t, 0, code)
 	require.Contains(t, out, "level: debug\n")
 	require.Contains(t, out, "interval: 5s\n")
-	code, _, errOut := runProgram(t, "", "check-config", "--time.zone=Local")
+	code, _, errOut := runCommand(t, "", "check-config", "--time.zone=Local")
 	require.Equal(t, 1, code)
 	require.Contains(t, errOut, "it must be an IANA time zone")
 }

@@ -65,12 +65,12 @@ func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 	d := startServe(t, "--nats.url="+url, "--storage.path="+dir)
 	d.Ready()
 	want := d.kpis()
-	code, backup, text := runProgram(t, "", "checkpoint", "backup", "--storage.path="+dir)
+	code, backup, text := runCommand(t, "", "checkpoint", "backup", "--storage.path="+dir)
 	require.Equal(t, 0, code, text)
 	require.Regexp(t, `^backed up the checkpoint at sequence 500, which includes the events stored until 20\S+Z\n$`, text)
 	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
 	saved := writeTempFile(t, "backup.tar", backup)
-	code, text, _ = runProgram(t, "", "checkpoint", "verify", saved)
+	code, text, _ = runCommand(t, "", "checkpoint", "verify", saved)
 	require.Equal(t, 0, code)
 	require.Equal(t, saved+": intact\n", text)
 	byHand, err := exec.Command("tar", "--create", "--sort=name", "--directory="+dir, "checkpoints").Output()
@@ -83,7 +83,7 @@ func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 	before := checkpointFiles(t, used)[0]
 	for name, c := range map[string]struct{ backup, to string }{"empty": {backup, t.TempDir()}, "existing checkpoint": {backup, used}, "tar": {string(byHand), t.TempDir()}} {
 		t.Run(name, func(t *testing.T) {
-			code, _, text := runProgram(t, c.backup, "checkpoint", "restore", "-", "--storage.path="+c.to)
+			code, _, text := runCommand(t, c.backup, "checkpoint", "restore", "-", "--storage.path="+c.to)
 			require.Equal(t, 0, code, text)
 			d := startServe(t, "--nats.url="+url, "--storage.path="+c.to)
 			d.Ready()
@@ -93,12 +93,12 @@ func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 		})
 	}
 
-	code, _, text = runProgram(t, "", "checkpoint", "restore", before, "--storage.path="+used)
+	code, _, text = runCommand(t, "", "checkpoint", "restore", before, "--storage.path="+used)
 	require.Equal(t, 0, code, text)
 	d = startServe(t, "--nats.url="+url, "--storage.path="+used)
 	d.Ready()
 	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
-	code, _, text = runProgram(t, "", "users", "rekey", "--storage.path="+used)
+	code, _, text = runCommand(t, "", "users", "rekey", "--storage.path="+used)
 	require.Equal(t, 0, code, text)
 	keys, err := filepath.Glob(filepath.Join(used, "checkpoints", "users.key*"))
 	require.NoError(t, err)
@@ -147,7 +147,7 @@ func TestBackupWarnsIfItHasNoEvents(t *testing.T) {
 
 func TestBackupErrorsHaveARemedy(t *testing.T) {
 	_, dir := stoppedExporter(t)
-	code, backup, text := runProgram(t, "", "checkpoint", "backup", "--storage.path="+dir)
+	code, backup, text := runCommand(t, "", "checkpoint", "backup", "--storage.path="+dir)
 	require.Equal(t, 0, code, text)
 	compressed := func(name string) string {
 		var b strings.Builder

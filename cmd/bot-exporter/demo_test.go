@@ -102,8 +102,8 @@ func TestDemoCanBeInterruptedDuringStartup(t *testing.T) {
 
 func TestDemoFallsBackToAFreePort(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
-	first := waitForListener(t, startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=10", "--log.level=info"))
-	second := waitForListener(t, startProgram(t, "demo", "--web.listen-address="+first.Address, "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=10", "--log.level=info"))
+	first := waitForListener(t, startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=0.01", "--log.level=info"))
+	second := waitForListener(t, startProgram(t, "demo", "--web.listen-address="+first.Address, "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=0.01", "--log.level=info"))
 	require.NotEqual(t, first.Address, second.Address)
 	require.Equal(t, 0, second.Stop(syscall.SIGTERM))
 	require.Equal(t, 0, first.Stop(syscall.SIGTERM))

@@ -33,11 +33,11 @@ func TestHealthChecksReadiness(t *testing.T) {
 	defer plain.Close()
 	other := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) { w.WriteHeader(http.StatusNoContent) }))
 	defer other.Close()
-	code, _, text := runProgram(t, "", "health", other.URL)
+	code, _, text := runCommand(t, "", "health", other.URL)
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "204 No Content")
 	for _, path := range []string{"", "/", "/-/healthy"} {
-		code, out, text := runProgram(t, "", "health", plain.URL+path)
+		code, out, text := runCommand(t, "", "health", plain.URL+path)
 		require.Equal(t, 0, code, text)
 		require.Equal(t, "ready\n", out)
 	}
@@ -59,7 +59,7 @@ func TestHealthChecksReadiness(t *testing.T) {
 	defer locked.Close()
 	for config, want := range map[string]int{"basic_auth: {username: u, password: secret}": 0, "{}": 1, "nonsense: 1": 2} {
 		t.Run(config, func(t *testing.T) {
-			code, _, text := runProgram(t, "", "health", locked.URL, "--http.config.file="+writeTempFile(t, "http.yml", config))
+			code, _, text := runCommand(t, "", "health", locked.URL, "--http.config.file="+writeTempFile(t, "http.yml", config))
 			require.Equal(t, want, code, text)
 		})
 	}

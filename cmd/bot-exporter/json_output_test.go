@@ -17,7 +17,7 @@ import (
 // runJSON runs a command, and decodes its standard output as a single JSON value.
 func runJSON[T any](t *testing.T, wantCode int, stdin string, args ...string) (v T) {
 	t.Helper()
-	code, out, stderr := runProgram(t, stdin, append(args, "--format=json")...)
+	code, out, stderr := runCommand(t, stdin, append(args, "--format=json")...)
 	require.Equal(t, wantCode, code, stderr)
 	require.NoError(t, json.Unmarshal([]byte(out), &v), out)
 	return v
@@ -31,7 +31,7 @@ func eventLine(seconds int, kind, chat, moreData string) string {
 }
 
 func TestChatsJSONHasTheCellsOfTheCSV(t *testing.T) {
-	_, text, _ := runProgram(t, "", "chats", sample)
+	_, text, _ := runCommand(t, "", "chats", sample)
 	table, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	require.NoError(t, err)
 	objects := runJSON[[]map[string]any](t, 0, "", "chats", sample)
@@ -81,7 +81,7 @@ func TestOutputFormatFollowsTheFileExtension(t *testing.T) {
 		t.Run(c.command+" "+c.file, func(t *testing.T) {
 			events := writeTempFile(t, "events.ndjson", abandonedChats(0))
 			path := filepath.Join(t.TempDir(), c.file)
-			code, out, stderr := runProgram(t, "", append(strings.Fields(c.command), "--events="+events, "--output="+path)...)
+			code, out, stderr := runCommand(t, "", append(strings.Fields(c.command), "--events="+events, "--output="+path)...)
 			require.Equal(t, 0, code, stderr)
 			require.Empty(t, out)
 			require.Contains(t, stderr, c.warning)

@@ -9,7 +9,7 @@ import (
 )
 
 func TestMetricsCommandListsEveryMetric(t *testing.T) {
-	code, out, _ := runProgram(t, "", "metrics")
+	code, out, _ := runCommand(t, "", "metrics")
 	require.Equal(t, 0, code)
 	for _, m := range collectors.Catalog() {
 		for _, d := range m.Defs {

@@ -44,7 +44,7 @@ func TestOwnAttributeNamesAreRead(t *testing.T) {
 		require.EqualValues(t, 2, d.value("bot_chats_started_total"))
 		require.EqualValues(t, 1, d.value("bot_users_new_total"))
 		d.Until("the cost has a segment", func() bool { return d.value("bot_segment_cost_total") == 1 })
-		code, _, stderr := runProgram(t, "", append([]string{"verdict", "--old=b1", "--new=b2"}, stream...)...)
+		code, _, stderr := runCommand(t, "", append([]string{"verdict", "--old=b1", "--new=b2"}, stream...)...)
 		require.Equal(t, 4, code, "verdict must find both versions, with too few chats to decide: %s", stderr)
 	}
 

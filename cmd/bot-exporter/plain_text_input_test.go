@@ -20,7 +20,7 @@ func TestPlainTextIsExplainedWithoutQuotingIt(t *testing.T) {
 		file := writeTempFile(t, "chat.txt", strings.Repeat(c.lines, 20))
 		for _, command := range []string{"report", "chats", "replay", "check", "why BotSilent", "verdict --from=1d", "backfill --dry-run"} {
 			t.Run(name+"/"+command, func(t *testing.T) {
-				code, out, stderr := runProgram(t, "", append(strings.Fields(command), file)...)
+				code, out, stderr := runCommand(t, "", append(strings.Fields(command), file)...)
 				require.Equal(t, 1, code, stderr)
 				require.Contains(t, stderr, c.want+"provide events (CloudEvents in JSON) or a chat log")
 				require.NotRegexp(t, "Zelda|parcel", out+stderr)
@@ -31,9 +31,9 @@ func TestPlainTextIsExplainedWithoutQuotingIt(t *testing.T) {
 
 func TestEventsAfterPlainTextStillCount(t *testing.T) {
 	input := strings.Repeat("The bot is starting.\n", 4000) + eventLine(0, "message.user", "c", `,"user":"u"`)
-	code, out, stderr := runProgram(t, input, "replay", "-")
+	code, out, stderr := runCommand(t, input, "replay", "-")
 	require.Zero(t, code, stderr)
 	require.Contains(t, out, `sender="user"} 1`)
-	_, _, stderr = runProgram(t, input, "check", "-")
+	_, _, stderr = runCommand(t, input, "check", "-")
 	require.NotContains(t, stderr, "plain text")
 }

@@ -23,33 +23,33 @@ const sample = "testdata/sample.ndjson"
 
 // The sample contains every event type as well as malformed and hostile events.
 func TestSampleOutputMatchesGoldenFiles(t *testing.T) {
-	code, out, summary := runProgram(t, "", "replay", sample)
+	code, out, summary := runCommand(t, "", "replay", sample)
 	require.Equal(t, 0, code)
 	golden.File(t, "testdata/sample.metrics.txt", out)
 	require.Contains(t, summary, "Read 367 events, rejected 21.\n  too_large: 1\n  malformed: 5\n  not_cloudevent: 3\n  unknown_type: 1\n  missing_field: 3\n  invalid_value: 8\n"+
 		"To see which events were rejected and why, run \"bot-exporter check\" on the file.\n"+
 		"events that are more than an hour older than a preceding event (107 in this file)") // A warning about TZ may come first.
 
-	code, findings, end := runProgram(t, "", "check", sample)
+	code, findings, end := runCommand(t, "", "check", sample)
 	require.Equal(t, 1, code)
 	golden.File(t, "testdata/sample.check.txt", findings)
 	require.True(t, strings.HasSuffix(end, "sort the file by time\n367 events, 21 rejected, 1 hint\n"), "each array element must count as an event, but blank lines must not")
 	require.Len(t, lines(findings), 22)
 
-	code, explanation, end := runProgram(t, "", "check", "--explain", sample)
+	code, explanation, end := runCommand(t, "", "check", "--explain", sample)
 	require.Equal(t, 1, code)
 	golden.File(t, "testdata/sample.explain.txt", explanation)
 	require.Equal(t, "367 events, 21 rejected, 1 hint\n", end)
 
 	text, err := os.ReadFile(sample)
 	require.NoError(t, err)
-	code, same, _ := runProgram(t, string(text), "replay", "-")
+	code, same, _ := runCommand(t, string(text), "replay", "-")
 	require.Equal(t, 0, code)
 	require.Equal(t, out, same)
 }
 
 func TestSampleCoversEveryModuleAndRejectReason(t *testing.T) {
-	_, out, _ := runProgram(t, "", "replay", sample)
+	_, out, _ := runCommand(t, "", "replay", sample)
 	for _, m := range collectors.Catalog() {
 		found := false
 		for _, d := range m.Defs {
@@ -66,18 +66,18 @@ func TestSampleCoversEveryModuleAndRejectReason(t *testing.T) {
 
 func TestReplayOutputPassesPromtool(t *testing.T) {
 	promtool := proctest.Tool(t, "PROMTOOL")
-	_, out, _ := runProgram(t, "", "replay", sample)
+	_, out, _ := runCommand(t, "", "replay", sample)
 	cmd := exec.Command(promtool, "check", "metrics")
 	cmd.Stdin = strings.NewReader(out)
 	require.Empty(t, proctest.Run(t, cmd))
 }
 
 func TestReplayAppliesSettings(t *testing.T) {
-	_, plain, _ := runProgram(t, "", "replay", sample)
-	_, zone, _ := runProgram(t, "", "replay", sample, "--time.zone=Asia/Tokyo")
+	_, plain, _ := runCommand(t, "", "replay", sample)
+	_, zone, _ := runCommand(t, "", "replay", sample, "--time.zone=Asia/Tokyo")
 	require.NotEqual(t, metricValue(plain, "bot_traffic_messages_total", `hour="12"`), metricValue(zone, "bot_traffic_messages_total", `hour="12"`))
 	require.Equal(t, metricValue(plain, "bot_traffic_messages_total"), metricValue(zone, "bot_traffic_messages_total"))
-	_, tested, _ := runProgram(t, "", "replay", sample, "--config.file="+writeTempFile(t, "c.yml", "events: {include_test: true}"))
+	_, tested, _ := runCommand(t, "", "replay", sample, "--config.file="+writeTempFile(t, "c.yml", "events: {include_test: true}"))
 	require.Greater(t, metricValue(tested, "bot_events_total"), metricValue(plain, "bot_events_total"))
 	require.Zero(t, metricValue(tested, "bot_events_ignored_total"))
 }
@@ -108,8 +108,8 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 
 	started := func(config string, args ...string) (chats, warning string) {
 		args = append([]string{"--config.file=" + writeTempFile(t, "c.yml", config)}, args...)
-		_, out, printed := runProgram(t, "", append([]string{"replay", events}, args...)...)
-		_, csv, warned := runProgram(t, "", append([]string{"report", "--from=2026-12-01", "--to=2026-12-01", "--format=csv", "--events=" + events}, args...)...)
+		_, out, printed := runCommand(t, "", append([]string{"replay", events}, args...)...)
+		_, csv, warned := runCommand(t, "", append([]string{"report", "--from=2026-12-01", "--to=2026-12-01", "--format=csv", "--events=" + events}, args...)...)
 		chats = regexp.MustCompile(`(?m)^bot_chats_started_total\{.*initiator="user"\} (\d+)$`).FindStringSubmatch(out)[1]
 		require.Regexp(t, `(?m)^Chats,Chats,count,`+chats+`,`, csv)
 		for _, text := range []string{printed, warned} {
@@ -140,10 +140,10 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	d.waitForSequence(4)
 	d.Until("the log suggests the legacy settings", func() bool { return strings.Contains(d.Err.String(), "user_sessions: [whatsapp]") })
 
-	code, _, printed := runProgram(t, "", "replay", events, "--storage.path="+t.TempDir())
+	code, _, printed := runCommand(t, "", "replay", events, "--storage.path="+t.TempDir())
 	require.Equal(t, 2, code)
 	require.Contains(t, printed, "--storage.path")
 	t.Setenv("BOT_EXPORTER_STORAGE_PATH", t.TempDir()) // Container images set this even if there is no state.
-	code, _, printed = runProgram(t, "", "replay", events)
+	code, _, printed = runCommand(t, "", "replay", events)
 	require.Zero(t, code, printed)
 }

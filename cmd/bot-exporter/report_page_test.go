@@ -44,7 +44,7 @@ func TestReportPageEqualsTheCommand(t *testing.T) {
 		{"json", "shop", "web", `"Messages"`},
 		{"csv", "trial", "", "Messages,Messages,count,1,"},
 	} {
-		code, want, text := runProgram(t, "", append([]string{"report", "--from=" + from, "--to=" + to, "--format=" + c.format,
+		code, want, text := runCommand(t, "", append([]string{"report", "--from=" + from, "--to=" + to, "--format=" + c.format,
 			"--bot=" + c.bot, "--channel=" + c.channel}, settings...)...)
 		require.Equal(t, 0, code, text)
 		require.Contains(t, want, c.want)
@@ -83,7 +83,7 @@ func TestReportsSayThatOldEventsHaveExpired(t *testing.T) {
 	d := startServe(t, "--nats.url="+broker, "--storage.path="+t.TempDir())
 	d.untilNow()
 	_, page := d.Get("/report?from=1d")
-	_, file, _ := runProgram(t, "", "report", "--nats.url="+broker, "--from=1d", "--format=html")
+	_, file, _ := runCommand(t, "", "report", "--nats.url="+broker, "--from=1d", "--format=html")
 	require.Contains(t, page, "had expired from the stream")
 	require.Contains(t, file, "have expired from the stream")
 }
@@ -111,7 +111,7 @@ func TestReportPageReadsPrometheus(t *testing.T) {
 	address := "--prometheus.url=" + strings.Replace(p.URL(), "//", "//me:secret@", 1)
 	broker, _ := startBroker(t)
 	d := startServe(t, "--nats.url="+broker, "--storage.path="+t.TempDir(), address, `--prometheus.selector=job="bots"`)
-	code, want, text := runProgram(t, "", "report", address, "--from=2026-03-05", "--to=2026-03-06", "--format=csv")
+	code, want, text := runCommand(t, "", "report", address, "--from=2026-03-05", "--to=2026-03-06", "--format=csv")
 	require.Equal(t, 0, code, text)
 	require.Contains(t, want, "Messages,Messages,count,11,7")
 	_, got := d.Get("/report?from=2026-03-05&to=2026-03-06&format=csv")

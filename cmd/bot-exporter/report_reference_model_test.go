@@ -428,7 +428,7 @@ var rowName = regexp.MustCompile(`^(Distinct users: seen before|.+?)(?: \(last (
 
 func TestReportMatchesTheReferenceModel(t *testing.T) {
 	testutil.Slow(t)
-	code, ndjson, text := runProgram(t, "", "simulate", "--output=-", "--events=6000", "--chats-per-hour=5", "--start=2026-03-02T00:00:00Z")
+	code, ndjson, text := runCommand(t, "", "simulate", "--output=-", "--events=6000", "--chats-per-hour=5", "--start=2026-03-02T00:00:00Z")
 	require.Zero(t, code, text)
 	output := writeTempFile(t, "events.ndjson", ndjson)
 	messages := reference.Messages([]byte(ndjson))
@@ -458,7 +458,7 @@ func TestReportMatchesTheReferenceModel(t *testing.T) {
 	}
 
 	date := begin.AddDate(0, 0, 2).Format(time.DateOnly)
-	code, out, text := runProgram(t, "", "report", "--events="+output, "--from="+date, "--to="+date, "--by=bot", "--format=json")
+	code, out, text := runCommand(t, "", "report", "--events="+output, "--from="+date, "--to="+date, "--by=bot", "--format=json")
 	require.Zero(t, code, text)
 	var rows []struct {
 		KPI, Bot        string

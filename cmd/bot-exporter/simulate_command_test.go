@@ -19,7 +19,7 @@ func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
 	_, err = js.AddStream(&nats.StreamConfig{Name: "CHATS", Subjects: []string{"chat.>"}})
 	require.NoError(t, err)
 	into := func(flags ...string) (int, string) {
-		code, _, text := runProgram(t, "", append([]string{"simulate", "--nats.url=" + url, "--events=20", "--rate=10000"}, flags...)...)
+		code, _, text := runCommand(t, "", append([]string{"simulate", "--nats.url=" + url, "--events=20", "--rate=10000"}, flags...)...)
 		return code, text
 	}
 	code, text := into("--nats.stream=CHATS", "--nats.subjects=chat.>")
@@ -44,7 +44,7 @@ func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
 	require.Contains(t, text, "--nats.subjects")
 	_, err = js.AddStream(&nats.StreamConfig{Name: "FULL", Subjects: []string{"full.>"}, MaxMsgs: 1, Discard: nats.DiscardNew})
 	require.NoError(t, err)
-	code, _, text = runProgram(t, "", "simulate", "--nats.url="+url, "--events=2", "--rate=10000", "--nats.stream=FULL", "--nats.subjects=full.>")
+	code, _, text = runCommand(t, "", "simulate", "--nats.url="+url, "--events=2", "--rate=10000", "--nats.stream=FULL", "--nats.subjects=full.>")
 	require.Equal(t, 1, code, "the command must fail if the stream rejects the last event")
 	require.Contains(t, text, "maximum messages exceeded")
 	for name, messages := range map[string]uint64{"CHATS": 20, "BOT_EVENTS": 0} {
@@ -57,7 +57,7 @@ func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
 // With --rate, the simulate command prints events until it has printed as many as --events says, or
 // until it is interrupted.
 func TestSimulatePrintsEventsAtARate(t *testing.T) {
-	code, out, _ := runProgram(t, "", "simulate", "--output=-", "--events=50", "--rate=1000")
+	code, out, _ := runCommand(t, "", "simulate", "--output=-", "--events=50", "--rate=1000")
 	require.Equal(t, 0, code)
 	require.Len(t, lines(out), 50)
 

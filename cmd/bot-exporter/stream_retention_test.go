@@ -93,7 +93,7 @@ func TestExternalStreamsKeepTheirRetention(t *testing.T) {
 	require.Equal(t, 7.0, maxAgeOf(t, d, url, "OTHER"))
 
 	partitions := func(maxAge string) (code int, output string) {
-		code, out, text := runProgram(t, "", "partitions", "--count=1", "--create", "--nats.url="+url, "--nats.create-max-age="+maxAge)
+		code, out, text := runCommand(t, "", "partitions", "--count=1", "--create", "--nats.url="+url, "--nats.create-max-age="+maxAge)
 		return code, out + text
 	}
 	code, out := partitions("22d")

@@ -44,7 +44,7 @@ func TestCheckTreatsSavedTracesLikeAReceiverWithTheSameFlags(t *testing.T) {
 		chats + "--receive.version-attribute=app.build":                "version from app.build",
 	} {
 		t.Run(flags, func(t *testing.T) {
-			code, out, totals := runProgram(t, saved, strings.Fields("check --strict "+flags+" -")...)
+			code, out, totals := runCommand(t, saved, strings.Fields("check --strict "+flags+" -")...)
 			require.Zero(t, code, totals)
 			require.Contains(t, out, want)
 			require.Equal(t, !strings.HasPrefix(flags, chats), strings.HasSuffix(totals, "0 hints, 1 warning about traces\n"), totals)
@@ -57,7 +57,7 @@ func TestCheckDoesNotAskForMessageEventsIfTracesLackTheOptIn(t *testing.T) {
 	for id := 1; id <= 5; id++ {
 		saved.WriteString(tracedTurn(id, "session.id", fmt.Sprint("c-", id), "gen_ai.operation.name", "invoke_agent", "gen_ai.agent.name", "a"))
 	}
-	code, out, totals := runProgram(t, saved.String(), "check", "--explain", "-")
+	code, out, totals := runCommand(t, saved.String(), "check", "--explain", "-")
 	require.Zero(t, code, totals)
 	require.Regexp(t, "(?s)has not enabled chat metrics.*no message.user, needed by", out)
 	require.NotContains(t, out, "send a message.user event")
@@ -92,7 +92,7 @@ func TestWarningsOfSeparateReceiversReachTheExporterAndCheck(t *testing.T) {
 	require.True(t, shows(reader, "/-/status", "Warning: service has LLM calls that belong to no turn"))
 	require.Equal(t, 1, strings.Count(reader.Err.String(), "belong to no turn"))
 	require.True(t, shows(standby, "/-/status", "No warnings."))
-	code, out, totals := runProgram(t, "", "check", "--nats", "--nats.url="+url)
+	code, out, totals := runCommand(t, "", "check", "--nats", "--nats.url="+url)
 	require.Zero(t, code)
 	require.Contains(t, out, warning)
 	require.Regexp(t, `^Traces of service shop:\n(  .*\n)+Some panels will lack data.* message.user, .*\n$`, out)

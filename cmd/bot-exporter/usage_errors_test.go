@@ -219,7 +219,7 @@ func TestUnknownVariablesCauseAWarning(t *testing.T) {
 	for _, name := range []string{"SERVICE_HOST", "SERVICE_PORT", "SERVICE_PORT_METRICS", "PORT", "PORT_9850_TCP", "PORT_9850_TCP_ADDR", "RECEIVER_SERVICE_HOST", "VERSION"} {
 		t.Setenv("BOT_EXPORTER_"+name, "x")
 	}
-	code, _, text := runProgram(t, "", "check-config")
+	code, _, text := runCommand(t, "", "check-config")
 	require.Zero(t, code)
 	require.ElementsMatch(t, []string{
 		"bot-exporter: ignoring unknown environment variable BOT_EXPORTER_TIMEZONE; did you mean BOT_EXPORTER_TIME_ZONE?",

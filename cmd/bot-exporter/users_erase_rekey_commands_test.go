@@ -65,7 +65,7 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	d := startServe(t, "--nats.url="+url, storage, key)
 	d.Ready()
 	before := d.kpis()
-	code, _, text := runProgram(t, "ann\n", "users", "erase", storage, key, "--bot=shop")
+	code, _, text := runCommand(t, "ann\n", "users", "erase", storage, key, "--bot=shop")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "in use by another process")
 	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
@@ -86,7 +86,7 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 		"no storage":      {"ann\n", "no such file", []string{"--storage.path=" + filepath.Join(dir, "nothing"), key, "--bot=shop"}},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, out, text := runProgram(t, v.stdin, append([]string{"users", "erase"}, v.args...)...)
+			code, out, text := runCommand(t, v.stdin, append([]string{"users", "erase"}, v.args...)...)
 			require.Equal(t, 1, code, name)
 			require.Empty(t, out)
 			require.Contains(t, text, v.wantText, name)
@@ -96,19 +96,19 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	require.NoDirExists(t, filepath.Join(dir, "nothing"))
 	require.Len(t, checkpointFiles(t, dir), generations, "failed commands must not change the checkpoints")
 
-	code, _, text = runProgram(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file=/nothing")
+	code, _, text = runCommand(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file=/nothing")
 	require.Equal(t, 2, code)
 	require.Contains(t, text, "no such file")
 
-	code, out, text := runProgram(t, "\uFEFFann \r\n\r\nann\r\ndan\r\ncat", "users", "erase", storage, key, "--bot=shop ", "--channel= web")
+	code, out, text := runCommand(t, "\uFEFFann \r\n\r\nann\r\ndan\r\ncat", "users", "erase", storage, key, "--bot=shop ", "--channel= web")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "user not found in the checkpoints (input line 4);")
 	require.Equal(t, "erased 3 user records (one per channel, device and browser), 2 person records (last device and browser) and 3 message counts for today; removed the user from 3 open chats\n", out)
 	require.Len(t, checkpointFiles(t, dir), 1)
-	code, _, text = runProgram(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file="+writeTempFile(t, "ids", "ann"))
+	code, _, text = runCommand(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file="+writeTempFile(t, "ids", "ann"))
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "user not found in the checkpoints (input line 1);")
-	code, _, text = runProgram(t, "", "checkpoint", "verify", dir)
+	code, _, text = runCommand(t, "", "checkpoint", "verify", dir)
 	require.Equal(t, 0, code, text)
 
 	d = startServe(t, "--nats.url="+url, storage, key)
@@ -183,12 +183,12 @@ func TestUsersRekeyResetsDistinctUsersAndKeepsTotals(t *testing.T) {
 
 	started := metricValue(before, "bot_chats_started_total")
 	for i, flags := range [][]string{nil, {"--users.key-file=" + writeTempFile(t, "k", "0123456789abcdef0123456789abcdef")}} {
-		code, out, text := runProgram(t, "", append([]string{"users", "rekey", storage}, flags...)...)
+		code, out, text := runCommand(t, "", append([]string{"users", "rekey", storage}, flags...)...)
 		require.Equal(t, 0, code, text)
 		require.Contains(t, out, "discarded the old pseudonyms")
 		require.Len(t, checkpointFiles(t, dir), 1)
 		if flags != nil {
-			code, _, text = runProgram(t, "", append([]string{"users", "rekey", storage}, flags...)...)
+			code, _, text = runCommand(t, "", append([]string{"users", "rekey", storage}, flags...)...)
 			require.Equal(t, 1, code)
 			require.Contains(t, text, "already")
 		}

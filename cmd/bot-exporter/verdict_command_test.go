@@ -56,13 +56,13 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 		}
 		return "/v2", "orders", 3
 	})
-	code, out, err := runProgram(t, "", "verdict", "--bot=shop", "--events="+worse)
+	code, out, err := runCommand(t, "", "verdict", "--bot=shop", "--events="+worse)
 	require.Equal(t, 3, code, err)
 	require.Regexp(t, `^Compared 1500 chats since 2026-03-09T08:00:00Z with 1500 chats from the same hours 7 days earlier\.\n\n`+
 		`KPI +Old +New +Change +Margin of error +Tolerance +Result\nContainment rate +9\d\.\d% +8\d\.\d% +-\d+\.\d pp +±\d\.\d pp +none +worse\n`, out)
 	require.Contains(t, out, " why 'Containment rate' --from=2026-03-09T08:00:00Z --bot=shop --events="+worse)
 
-	code, out, err = runProgram(t, "", "verdict", "--old=/v1", "--new=/v2", "--format=json", "--events="+worse)
+	code, out, err = runCommand(t, "", "verdict", "--old=/v1", "--new=/v2", "--format=json", "--events="+worse)
 	require.Equal(t, 3, code, err)
 	var answer struct {
 		Verdict string
@@ -73,19 +73,19 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 	require.Equal(t, "worse", answer.KPIs[0].Says)
 	require.Equal(t, "Containment", answer.KPIs[0].KPI, "the JSON output must keep the former KPI name")
 
-	code, out, err = runProgram(t, "", "verdict", "--events="+stream(1500, usual))
+	code, out, err = runCommand(t, "", "verdict", "--events="+stream(1500, usual))
 	require.Zero(t, code, err)
 	require.Contains(t, out, "so you can keep the release.\n")
 
-	code, out, err = runProgram(t, "", "verdict", "--events="+stream(60, usual))
+	code, out, err = runCommand(t, "", "verdict", "--events="+stream(60, usual))
 	require.Equal(t, 4, code, err)
 	require.Regexp(t, `far fewer chats(?s:.*)the release is in doubt\. .* try again after \d+ more chats\.\n`, out)
 
-	code, _, err = runProgram(t, `{"specversion":"1.0","id":"1","source":"/v1","type":"bot.custom","time":"2026-03-09T08:00:00Z","data":{"bot":"shop","channel":"web","event":"release"}}`,
+	code, _, err = runCommand(t, `{"specversion":"1.0","id":"1","source":"/v1","type":"bot.custom","time":"2026-03-09T08:00:00Z","data":{"bot":"shop","channel":"web","event":"release"}}`,
 		"verdict", "--events=-")
 	require.Equal(t, 1, code)
 	require.Contains(t, err, "there are no chats to compare")
-	code, _, err = runProgram(t, "", "verdict", "--since=2026-03-11", "--events="+worse)
+	code, _, err = runCommand(t, "", "verdict", "--since=2026-03-11", "--events="+worse)
 	require.Equal(t, 4, code)
 	require.Contains(t, err, "There are no events after the release. The available events are from 2026-03-02 08:00 to 2026-03-10 04:00")
 	for args, wantText := range map[string]string{
@@ -97,7 +97,7 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 		"--bot=shopp --since=2026-03-09": "no chats match --bot and --channel; the events contain the bots shop and the channels web",
 	} {
 		t.Run(args, func(t *testing.T) {
-			code, _, text := runProgram(t, "", append([]string{"verdict", "--events=" + worse}, strings.Fields(args)...)...)
+			code, _, text := runCommand(t, "", append([]string{"verdict", "--events=" + worse}, strings.Fields(args)...)...)
 			require.Positive(t, code, args)
 			require.Less(t, code, 3, args)
 			require.Contains(t, text, wantText)

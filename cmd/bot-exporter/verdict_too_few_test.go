@@ -60,7 +60,7 @@ func TestVerdictWaitsOnTheStream(t *testing.T) {
 	}
 	t.Run("one result at the deadline", func(t *testing.T) {
 		output := filepath.Join(t.TempDir(), "verdict.json")
-		code, out, stderr := runProgram(t, "", wait("--new=/v2", "--wait-timeout=1s", "--output="+output)...)
+		code, out, stderr := runCommand(t, "", wait("--new=/v2", "--wait-timeout=1s", "--output="+output)...)
 		require.Equal(t, 4, code, stderr)
 		require.Empty(t, out)
 		require.Contains(t, stderr, "The deadline has passed without a verdict.")
@@ -71,12 +71,12 @@ func TestVerdictWaitsOnTheStream(t *testing.T) {
 		require.Equal(t, "too few chats", result.Verdict)
 	})
 	t.Run("a version without chats fails at the deadline", func(t *testing.T) {
-		code, _, stderr := runProgram(t, "", wait("--new=/v3", "--wait-timeout=1s")...)
+		code, _, stderr := runCommand(t, "", wait("--new=/v3", "--wait-timeout=1s")...)
 		require.Equal(t, 1, code, stderr)
 		require.Contains(t, stderr, "The deadline has passed without a verdict.\nbot-exporter: no chats found")
 	})
 	t.Run("a period in the past is checked once", func(t *testing.T) {
-		code, _, stderr := runProgram(t, "", wait("--new=/v2", "--to=30m")...)
+		code, _, stderr := runCommand(t, "", wait("--new=/v2", "--to=30m")...)
 		require.Equal(t, 4, code, stderr)
 		require.NotContains(t, stderr, "Checking again")
 	})

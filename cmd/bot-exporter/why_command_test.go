@@ -16,7 +16,7 @@ import (
 // events must not reach the terminal.
 func TestWhyFindsAFailingTool(t *testing.T) {
 	testutil.Slow(t)
-	code, text, _ := runProgram(t, "", "simulate", "--output=-", "--events=20000", "--chats-per-hour=200", "--start=2026-03-02T08:00:00Z")
+	code, text, _ := runCommand(t, "", "simulate", "--output=-", "--events=20000", "--chats-per-hour=200", "--start=2026-03-02T08:00:00Z")
 	require.Zero(t, code)
 	events := lines(text)
 	broken := map[string]bool{}
@@ -46,7 +46,7 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 		"BotChatsAbandoned --to=2026-03-02T10:30:00Z": `^Overall, \d+% of \d+ chats were abandoned\.\n\nNo likely cause was found\.\n`,
 	} {
 		t.Run(args, func(t *testing.T) {
-			code, out, text := runProgram(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
+			code, out, text := runCommand(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
 			require.Zero(t, code, text)
 			require.Regexp(t, wantText, out, args)
 		})
@@ -64,13 +64,13 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 		"BotSilent --chat-url=https://crm.example": `invalid --chat-url: expected a URL that contains {chat}`,
 	} {
 		t.Run(args, func(t *testing.T) {
-			code, out, text := runProgram(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
+			code, out, text := runCommand(t, "", append([]string{"why", "--events=" + path}, strings.Fields(args)...)...)
 			require.NotZero(t, code, args)
 			require.Empty(t, out)
 			require.Contains(t, text, wantText)
 		})
 	}
-	_, _, text = runProgram(t, `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"sh\u202eop","channel":"web","chat":"c","user":"u"}}`,
+	_, _, text = runCommand(t, `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"sh\u202eop","channel":"web","chat":"c","user":"u"}}`,
 		"why", "--events=-", "--bot=shop", "BotSilent")
 	require.Contains(t, text, "the events contain the bots sh\uFFFDop and the channels web")
 }
@@ -129,7 +129,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 	} {
 		t.Run(strings.Split(wantText, `\n`)[0], func(t *testing.T) {
 			path := writeTempFile(t, "events.ndjson", stream(later))
-			code, out, end := runProgram(t, "", "why", "Fallback rate", "--channel=web", "--from=2026-12-24T00:00:00Z", "--events="+path)
+			code, out, end := runCommand(t, "", "why", "Fallback rate", "--channel=web", "--from=2026-12-24T00:00:00Z", "--events="+path)
 			require.Zero(t, code, end)
 			require.Regexp(t, wantText, out)
 		})
