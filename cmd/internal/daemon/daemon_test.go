@@ -3,13 +3,17 @@ package daemon
 import (
 	"context"
 	"fmt"
+	"io"
 	"log/slog"
 	"net"
+	"net/http"
+	"os"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/alecthomas/kingpin/v2"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
@@ -19,6 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 // The serve flags configure several components, which must agree on the stream name and the
@@ -127,4 +132,112 @@ func TestMissingNATSServerCausesAHint(t *testing.T) {
 	require.Equal(t, context.Canceled, d.addNoServerHint(context.Canceled))
 	d.nats.URLs = []string{"nats://127.0.0.1:4333"}
 	require.Equal(t, refused, d.addNoServerHint(refused))
+}
+
+func TestOnlyAChosenRetentionOfTheEmbeddedServerIsNotQuestioned(t *testing.T) {
+	for args, want := range map[string]bool{"--nats.embedded": false, "--nats.create-max-age=1h": false, "--nats.embedded --nats.create-max-age=1h": true} {
+		d := parseDaemon(t, strings.Fields(args)...)
+		assert.Equal(t, want, d.isNeedlessAdvice(stream.Advice{Setting: "max_age"}), args)
+		assert.False(t, d.isNeedlessAdvice(stream.Advice{Setting: "storage"}), args)
+	}
+}
+
+func TestSettingsReachTheRunningComponents(t *testing.T) {
+	const settings = "events: {type_prefix: acme., max_bytes: 2000000}\nusers: {windows: [2d]}\n"
+	file := writeFile(t, settings)
+	d := parseEmbedded(t, t.TempDir(), "--config.file="+file, "--nats.stream=EVENTS", "--nats.subjects=a.events.>", "--receive",
+		"--receive.listen-address=127.0.0.1:0", "--debug.listen-address=127.0.0.1:0", "--web.enable-lifecycle", "--receive.chats=shop")
+	receiverURL := "http://" + d.receiver.listeners[0].Addr().String() + "/"
+	require.Equal(t, receiverURL, d.webOptions.Receiver.String())
+	require.Equal(t, "curl -s "+receiverURL+` -d '{"specversion":"1.0","id":"'$(date +%s)'","source":"/me","type":"acme.message.user",`+
+		`"data":{"bot":"demo","channel":"web","chat":"c1","user":"me"}}'`, d.webOptions.SendCommand)
+	require.Empty(t, d.webOptions.Warnings())
+	require.Empty(t, d.webOptions.SpanSummary())
+	address, stop := d.start(t)
+	natsURL := d.logged.find(t, `"started NATS server" url=(\S+)`)
+	nc, js := connect(t, natsURL)
+	debugAddress := d.logged.find(t, `"started debug server" address=(\S+)`)
+
+	status, text := request(t, http.MethodPost, receiverURL, string(userMessage(1, time.Now(), "acme.")))
+	require.Equal(t, http.StatusAccepted, status, text)
+	_, err := js.Publish("a.events.broken", []byte("{"))
+	require.NoError(t, err)
+	var page string
+	proctest.Until(t, "both messages are applied", func() bool {
+		page = get(t, address+"/metrics")
+		return proctest.Value(page, "bot_exporter_applied_sequence") >= 2
+	}, d.logged.String)
+	assert.Equal(t, 1.0, proctest.Value(page, "bot_messages_total"))
+	assert.Equal(t, 1.0, proctest.Value(page, "bot_exporter_nats_connected"))
+	assert.Positive(t, proctest.Value(page, "bot_exporter_embedded_storage_limit_bytes"))
+	assert.Equal(t, 1.0, proctest.Value(page, "bot_exporter_receive_events_total"))
+	assert.Regexp(t, `"seq\w*": ?2`, get(t, "http://"+debugAddress+"/debug/rejects"))
+	assert.GreaterOrEqual(t, nc.MaxPayload(), int64(2_000_000))
+	assert.GreaterOrEqual(t, streamInfo(t, js, "EVENTS").Config.MaxMsgSize, int32(2_000_000))
+
+	postTurn(t, receiverURL)
+	proctest.Until(t, "the status page describes the span stream", func() bool { return d.webOptions.SpanSummary() != "" }, d.logged.String)
+	assert.Positive(t, streamInfo(t, js, "EVENTS_SPANS").State.LastSeq)
+
+	require.NoError(t, os.WriteFile(file, []byte(settings+"log: {level: debug}"), 0o600))
+	status, text = request(t, http.MethodPost, address+"/-/reload", "")
+	assert.Equal(t, http.StatusOK, status, text)
+	assert.True(t, d.log.Enabled(t.Context(), slog.LevelDebug))
+
+	for range 100 {
+		d.log.Info("while running")
+	}
+	assert.Less(t, len(d.logged.lines("while running")), 100)
+	stop()
+	for range 100 {
+		d.log.Info("after the stop")
+	}
+	assert.Len(t, d.logged.lines("after the stop"), 100)
+	assert.Empty(t, d.logged.lines("level=ERROR"))
+	assert.Empty(t, d.logged.lines(`msg="failed`))
+	assert.Equal(t, []time.Duration{2 * oneDay}, d.webOptions.Windows)
+	assert.Equal(t, []string{"--nats.url=" + natsURL, "--nats.stream=EVENTS", "--nats.subjects='a.events.>'"}, d.webOptions.ConnectionFlags)
+	assert.NotNil(t, d.webOptions.Storage)
+	assert.Same(t, d.log.Logger, d.webOptions.Log)
+	assert.Same(t, d.log.Logger, d.source.Logger)
+	assert.NotNil(t, d.source.Report)
+	assert.NotNil(t, d.source.Failed)
+}
+
+func TestRestartUsesTheKeyTheConsumerAndAnIntactCheckpoint(t *testing.T) {
+	s := startStream(t, 1)
+	dir := t.TempDir()
+	args := s.flags("--storage.path="+dir, "--users.key-file="+writeFile(t, "000102030405060708090a0b0c0d0e0f"))
+	_, stop := parseDaemon(t, args...).start(t)
+	consumer := <-s.js.ConsumerNames("EVENTS")
+	stop()
+	require.NoError(t, os.WriteFile(dir+"/checkpoints/checkpoint-00000000000000000099-00000000000000000001.snap", nil, 0o600))
+
+	d := parseDaemon(t, args...)
+	address, stop := d.start(t)
+	assert.Equal(t, 1.0, proctest.Value(get(t, address+"/metrics"), "bot_exporter_checkpoint_rejected_total"))
+	stop()
+	assert.Len(t, d.logged.lines(`msg="skipping damaged checkpoint" path=`+dir), 1)
+	assert.Equal(t, consumer, d.source.StaleConsumer)
+	assert.Equal(t, [16]byte{0, 1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14, 15}, d.cfg.KPIs.Session.Key)
+	assert.Nil(t, d.webOptions.Reload)
+	assert.Nil(t, d.webOptions.Storage)
+
+	otherKey := parseDaemon(t, s.flags("--storage.path="+dir, "--web.listen-address=127.0.0.1:0")...)
+	require.ErrorContains(t, otherKey.run(t.Context()), "pseudonymization key")
+}
+
+func TestConnectionEventsReachTheEngine(t *testing.T) {
+	d := parseDaemon(t, startStream(t, 1).flags("--storage.path="+t.TempDir())...)
+	d.listener = listenLocally(t)
+	ended := make(chan error, 1)
+	go func() { ended <- d.run(t.Context()) }()
+	d.logged.find(t, "following stream")
+
+	d.nats.Observer.Failed(io.ErrClosedPipe)
+	assert.Equal(t, io.ErrClosedPipe, d.source.Failed.Get())
+	d.nats.Observer.Disconnected(nil)
+	assert.Zero(t, proctest.Value(get(t, "http://"+d.listener.Addr().String()+"/metrics"), "bot_exporter_nats_connected"))
+	d.nats.Observer.Closed(io.EOF)
+	require.EqualError(t, <-ended, "the NATS connection was closed permanently: EOF")
 }

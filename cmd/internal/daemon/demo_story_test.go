@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/alecthomas/kingpin/v2"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
@@ -110,5 +111,56 @@ func TestReportWhyAndVerdictFindTheDemoStory(t *testing.T) {
 			// The output of why suggests a verdict command without --to.
 			require.Regexp(t, `Containment rate .* worse\n`, run(analysis.VerdictCommand, 3, "--bot=shop"))
 		})
+	}
+}
+
+func TestDemoStoryHasItsSchedule(t *testing.T) {
+	zone := time.FixedZone("east", 3*3600)
+	march := func(day, hour int) time.Time { return time.Date(2026, 3, day, hour, 0, 0, 0, zone) }
+	story := newDemoStory(march(18, 9)) // a Wednesday
+	require.Equal(t, demoStory{
+		start: time.Date(2025, 12, 14, 0, 0, 0, 0, zone), now: march(18, 9), growthEnd: march(2, 0),
+		release:     simulate.BadRelease{Bot: "shop", Tool: "orders", At: march(12, 20), Rollback: march(15, 23)},
+		outageStart: march(10, 12), outageEnd: march(10, 17),
+	}, story)
+	assert.Equal(t, []string{"--bot=shop", "--to=2026-03-15"}, story.releaseFlags())
+
+	usual := simulate.Behavior{ModelErrorShare: 0.005}
+	outage := simulate.Behavior{ModelErrorShare: 0.95, Latency: 4}
+	for _, c := range []struct {
+		at   time.Time
+		bot  string
+		want simulate.Behavior
+	}{
+		{march(2-14, 0), "shop", simulate.Behavior{ModelErrorShare: 0.005, Load: 0.64}},
+		{march(2, 0), "shop", usual},
+		{march(10, 11), "bank", usual},
+		{march(10, 12), "bank", outage},
+		{march(10, 16), "bank", outage},
+		{march(10, 12), "shop", usual},
+		{march(10, 17), "bank", usual},
+	} {
+		var got simulate.Behavior
+		story.adjust(c.at, c.bot, "web", &got)
+		assert.Equal(t, c.want, got, "%s at %v", c.bot, c.at)
+	}
+}
+
+func TestDemoSimulatorFollowsTheStoryAtALimitedRate(t *testing.T) {
+	story := newDemoStory(time.Date(2026, 3, 18, 9, 0, 0, 0, time.FixedZone("east", 3*3600)))
+	story.start = story.release.At
+	for requested, rate := range map[float64]float64{19: 19, 21: 20} {
+		got := story.simulator(7, requested)
+		want := simulate.New(simulate.Config{
+			Seed: 7, Start: story.start, Location: story.now.Location(), ChatsPerHour: rate, Users: 30_000, Punctual: true, PeakLoad: 1,
+			BadReleases: []simulate.BadRelease{story.release}, Adjust: story.adjust, SegmentHandoverShares: map[string]float64{"business": 0.6},
+		})
+		next := func(sim *simulate.Simulator) string {
+			at, e := sim.Next()
+			return string(simulate.AppendLine(nil, at, e, ""))
+		}
+		for range 2000 {
+			require.Equal(t, next(want), next(got))
+		}
 	}
 }

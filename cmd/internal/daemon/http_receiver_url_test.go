@@ -23,3 +23,22 @@ func TestReceiverURLFollowsTheWebConfiguration(t *testing.T) {
 		require.Equal(t, scheme+"://"+l.Addr().String()+"/", r.url().String())
 	}
 }
+
+// boundListener only has an address.
+type boundListener struct {
+	net.Listener
+	address net.Addr
+}
+
+func (l boundListener) Addr() net.Addr { return l.address }
+
+func TestReceiverURLPrefersAnAddressThatOtherHostsCanReach(t *testing.T) {
+	r, _ := parseReceiverFlags(t, "", "--web.config.file="+writeFile(t, "tls_server_config: {cert: inline}"))
+	for _, address := range []net.Addr{
+		&net.UnixAddr{}, &net.TCPAddr{IP: net.IPv6loopback, Port: 1}, &net.TCPAddr{IP: net.IPv4zero, Port: 2},
+		&net.TCPAddr{IP: net.IPv6loopback, Port: 3},
+	} {
+		r.listeners = append(r.listeners, boundListener{address: address})
+	}
+	require.Equal(t, "https://0.0.0.0:2/", r.url().String())
+}

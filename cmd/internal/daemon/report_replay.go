@@ -66,7 +66,8 @@ func (s *streamReader) events(cancel context.CancelCauseFunc, o count.StreamOpti
 		if heap.exceeded() {
 			cancel(errNotEnoughMemory)
 		}
-		s.yield(time.Since(resumed))
+		time.Sleep(replayPause(s.engine.Status(), time.Since(resumed)))
+		runtime.Gosched() // Let counting and scrapes run.
 		resumed = time.Now()
 	}
 	return analysis.StreamSource(s.engine.ConfiguredSettings(), s.nats, s.source, o)
@@ -95,14 +96,14 @@ func (s *streamReader) replay(ctx context.Context, o report.Options, progress fu
 	return makeReport(ctx, source, o, &failed)
 }
 
-// yield lets counting and scrapes run between two batches of a replay. While the engine has a backlog, the
-// replay also pauses for as long as it has worked.
-func (s *streamReader) yield(worked time.Duration) {
+// replayPause returns the pause between two batches of a replay. While the engine has a backlog, the
+// replay pauses for as long as it has worked.
+func replayPause(engine exporter.Status, worked time.Duration) time.Duration {
 	const maxPause = 100 * time.Millisecond
-	if s.engine.Status().Pending > backlogMessages {
-		time.Sleep(min(worked, maxPause))
+	if engine.Pending > backlogMessages {
+		return min(worked, maxPause)
 	}
-	runtime.Gosched()
+	return 0
 }
 
 // heapGuard detects that the live heap has come close to GOMEMLIMIT.

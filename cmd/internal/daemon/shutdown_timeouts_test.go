@@ -53,6 +53,8 @@ func TestShutdownFitsIntoTheGracePeriod(t *testing.T) {
 		require.NoError(t, err)
 		gracePeriod = min(gracePeriod, time.Duration(limit)*time.Second)
 	}
+	closed := listenLocally(t)
+	require.NoError(t, closed.Close())
 	none, limit := "", cli.NewLogLimiter(slog.DiscardHandler)
 	for request, serve := range map[string]func(context.Context, net.Listener) error{
 		"POST /v1/traces HTTP/1.1\r\nHost: x\r\nContent-Type: application/json\r\nContent-Length: 60000000\r\n\r\n{": func(ctx context.Context, l net.Listener) error {
@@ -62,7 +64,7 @@ func TestShutdownFitsIntoTheGracePeriod(t *testing.T) {
 		"GET /metrics HTTP/1.1\r\nHost: x\r\n\r\n": func(ctx context.Context, l net.Listener) error {
 			d := daemon{
 				cfg: config.Defaults(), log: cli.Logger{Logger: slog.New(limit), Limiter: limit}, storagePath: t.TempDir(), webFlags: &toolkit.FlagConfig{WebConfigFile: &none}, listener: l,
-				nats: jetstream.Config{URLs: []string{"127.0.0.1:1"}}, source: jetstream.Options{Stream: cli.DefaultStream, Subjects: []string{"bot.events.>"}},
+				nats: jetstream.Config{URLs: []string{closed.Addr().String()}}, source: jetstream.Options{Stream: cli.DefaultStream, Subjects: []string{"bot.events.>"}},
 			}
 			return d.run(ctx)
 		},

@@ -31,3 +31,9 @@ func TestOwnershipHintAffectsOnlyTheStorage(t *testing.T) {
 		require.ErrorContains(t, addOwnershipHint(err, used, 7), "chown -R 7 "+used)
 	}
 }
+
+func TestOwnershipHintWorksInAnyDirectory(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	require.ErrorContains(t, addOwnershipHint(fs.ErrPermission, "data", 1), "install -d -o 1 "+dir+"/data")
+}

@@ -9,28 +9,16 @@ import (
 	"testing"
 	"time"
 
-	"github.com/alecthomas/kingpin/v2"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
-
-func parseDaemon(t *testing.T, args ...string) *daemon {
-	t.Helper()
-	app := kingpin.New("bot-exporter", "").DefaultEnvars()
-	flags := addServeFlags(app)
-	_, err := app.Parse(args)
-	require.NoError(t, err)
-	d, err := flags.newDaemon(cli.Stdio{Err: t.Output()})
-	require.NoError(t, err)
-	return d
-}
 
 func TestOnlyTheEmbeddedServerGetsTicksByDefault(t *testing.T) {
 	for _, c := range []struct {
@@ -92,4 +80,24 @@ func TestLastChatOfAQuietBotGetsItsOutcome(t *testing.T) {
 		return proctest.Value(page, "bot_chats_outcome_total") == 1
 	}, func() string { return page })
 	require.EqualValues(t, 1, proctest.Value(page, "bot_events_total"), "ticks are not events")
+}
+
+func TestQuietTimeStartsAtTheNewestMessage(t *testing.T) {
+	at, ok := lastStored(exporter.Status{Phase: exporter.PhaseLive, FirstMessageTime: 1, LastEvent: 5, Position: stream.Position{Applied: stream.Applied{Time: 7}}})
+	require.True(t, ok)
+	require.Equal(t, time.Unix(0, 7), at)
+}
+
+func TestBothKindsOfTicksReachTheStream(t *testing.T) {
+	for name, intervals := range map[string]struct{ tick, quietTick time.Duration }{
+		"regular": {tick: 20 * time.Millisecond}, "when quiet": {quietTick: 20 * time.Millisecond},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := startStream(t, 1)
+			d := parseDaemon(t, s.flags("--storage.path="+t.TempDir())...)
+			d.tick, d.quietTick = intervals.tick, intervals.quietTick
+			d.start(t)
+			proctest.Until(t, "the stream has a tick", func() bool { return streamInfo(t, s.js, "EVENTS").State.Msgs > 1 }, d.logged.String)
+		})
+	}
 }

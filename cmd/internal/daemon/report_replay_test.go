@@ -1,0 +1,53 @@
+package daemon
+
+import (
+	"fmt"
+	"io"
+	"runtime"
+	"runtime/debug"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+)
+
+func TestReplayReadsTheSameSubjectsButNeverCreatesTheStream(t *testing.T) {
+	d := parseDaemon(t, "--nats.url=a", "--nats.user=me", "--nats.stream=S", "--nats.subjects=s.>", "--nats.jetstream-domain=hub",
+		"--nats.create-stream")
+	d.nats.Observer.Closed = func(error) {}
+	assert.Equal(t, &streamReader{
+		nats:        jetstream.Config{URLs: []string{"a"}, User: "me", InboxPrefix: "_INBOX", Name: "bot-exporter /report"},
+		source:      jetstream.Options{API: jetstream.API{Domain: "hub"}, Stream: "S", Subjects: []string{"s.>"}},
+		maxMessages: 2_000_000,
+	}, d.newStreamReader(nil))
+}
+
+func TestStreamWithoutValidEventsIsNoReadFailure(t *testing.T) {
+	assert.False(t, isReadFailure(nil))
+	assert.False(t, isReadFailure(fmt.Errorf("stream: %w", analysis.ErrNoValidEvents)))
+	assert.True(t, isReadFailure(io.EOF))
+}
+
+func TestReplayPausesOnlyWhileTheEngineHasABacklog(t *testing.T) {
+	assert.Zero(t, replayPause(exporter.Status{Pending: 1000}, time.Second))
+	assert.Equal(t, 7*time.Millisecond, replayPause(exporter.Status{Pending: 1001}, 7*time.Millisecond))
+	assert.Equal(t, 100*time.Millisecond, replayPause(exporter.Status{Pending: 1001}, time.Second))
+}
+
+func TestReplayMayUseSeventyPercentOfTheMemoryLimit(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	ballast := make([]byte, 64<<20) // It makes other changes to the heap negligible.
+	runtime.GC()
+	runtime.GC() // The second collection empties the pools.
+	live := int64(runtimeMetric("/gc/heap/live:bytes"))
+	debug.SetMemoryLimit(live * 100 / 65)
+	assert.False(t, newHeapGuard().exceeded())
+	debug.SetMemoryLimit(live * 100 / 75)
+	assert.True(t, newHeapGuard().exceeded())
+	runtime.KeepAlive(ballast)
+	assert.False(t, newHeapGuard().exceeded(), "garbage does not count")
+}

@@ -1,0 +1,101 @@
+package daemon
+
+import (
+	"context"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+func TestLimitsOfAnExternalStreamOnlyCauseAdvice(t *testing.T) {
+	s := startStream(t, 1)
+	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir(), "--nats.create-max-bytes=2MB", "--nats.create-max-age=3d")...)
+	d.start(t)
+	d.logged.find(t, "--max-age=3d")
+	const ignored = ` does not change a stream on an external NATS server" advice="stream EVENTS already exists and `
+	assert.Equal(t, []string{
+		`WARN msg="--nats.create-max-bytes` + ignored + `its size limit is unlimited; to change that, run nats stream edit EVENTS --max-bytes=2097152"`,
+		`WARN msg="--nats.create-max-age` + ignored + `keeps events for 60d; to change that, run nats stream edit EVENTS --max-age=3d"`,
+	}, d.logged.lines("--nats.create"))
+	retention, err := jetstream.LookUpRetention(t.Context(), s.nc, jetstream.API{}, "EVENTS")
+	require.NoError(t, err)
+	assert.Regexp(t, "--max-bytes=-1$", maxBytesLimit("EVENTS", 0).advice(retention))
+
+	warnings := func(ctx context.Context, flag string) []string {
+		d := parseDaemon(t, flag, "--nats.create-max-bytes=0", "--nats.create-max-age=60d")
+		d.warnAboutIgnoredLimits(ctx, s.nc)
+		return d.logged.lines("--nats.create")
+	}
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	assert.Empty(t, warnings(t.Context(), "--nats.stream=EVENTS"), "the stream has these limits")
+	assert.Empty(t, warnings(t.Context(), "--nats.stream=MISSING"))
+	assert.Empty(t, warnings(canceled, "--nats.stream=EVENTS"))
+	failures := warnings(t.Context(), "--nats.jetstream-domain=nowhere")
+	require.Len(t, failures, 2)
+	assert.Contains(t, failures[1], `WARN msg="failed to compare the stream's retention with --nats.create-max-age" err="failed to look up`)
+}
+
+func TestEmbeddedStreamLosesOldEventsOnlyAfterACheckpointHasThem(t *testing.T) {
+	const unsaved = `err="the new limit could delete events that are not in a checkpoint yet"`
+	for flag, want := range map[string][]string{
+		"--nats.create-max-age=3d": {
+			`WARN msg="failed to change the stream's retention; will retry" stream=EVENTS to=3d ` + unsaved,
+			`INFO msg="changed the stream's retention" stream=EVENTS from=60d to=3d`,
+		},
+		"--nats.create-max-bytes=1KB": {
+			`WARN msg="failed to change the stream's size limit; will retry" stream=EVENTS to=1KB ` + unsaved,
+			`INFO msg="changed the stream's size limit" stream=EVENTS from=unlimited to=1KB`,
+		},
+	} {
+		t.Run(flag, func(t *testing.T) {
+			d := parseEmbedded(t, t.TempDir(), flag, "--nats.stream=EVENTS", "--nats.subjects=a.events.>", "--nats.tick=0s")
+			d.onBroker = func(server *embedded.Server) error { return storeMessages(t.Context(), server, 9, 8, 7, 6, 5, 4, 1) }
+			address, _ := d.start(t)
+			d.logged.find(t, "changed the stream's")
+			assert.Equal(t, want, d.logged.lines(" to="))
+			assert.Equal(t, 7.0, proctest.Value(get(t, address+"/metrics"), "bot_events_total"))
+		})
+	}
+}
+
+func TestOnlyFailedLimitsAreRetriedAndAFailureIsLoggedOnce(t *testing.T) {
+	s := startStream(t, 1)
+	d := parseDaemon(t, s.flags("--nats.create-max-bytes=1000PB", "--nats.create-max-age=90d")...)
+	c := &limitChanger{nc: s.nc, source: d.source, broker: s.server, log: d.log.Logger, lastErr: map[string]string{}, unsaved: true}
+	apply := func(ctx context.Context, limits ...streamLimit) (pending int) {
+		c.pending = limits
+		c.apply(ctx, stream.Position{})
+		return len(c.pending)
+	}
+	for range 2 {
+		require.Equal(t, 1, apply(t.Context(), d.limits...))
+		require.False(t, c.unsaved)
+	}
+	logged := d.logged.lines("the stream's")
+	require.Len(t, logged, 2)
+	assert.Regexp(t, `size limit; will retry.* the storage that the NATS server has for it; .*free or add disk space`, logged[0])
+	assert.Equal(t, `INFO msg="changed the stream's retention" stream=EVENTS from=60d to=90d`, logged[1])
+
+	assert.Equal(t, 2, apply(t.Context(), maxAgeLimit(time.Hour), d.limits[0]))
+	assert.True(t, c.unsaved, "the first limit waits for a checkpoint")
+	assert.Zero(t, apply(t.Context(), maxBytesLimit("EVENTS", 3<<20)))
+	settings := streamInfo(t, s.js, "EVENTS").Config
+	assert.Equal(t, 90*oneDay, settings.MaxAge)
+	assert.EqualValues(t, 3<<20, settings.MaxBytes)
+
+	canceled, cancel := context.WithCancel(t.Context())
+	cancel()
+	assert.Zero(t, apply(canceled, d.limits...), "a shutdown is no failure")
+	c.source.Stream = "MISSING"
+	assert.Zero(t, apply(t.Context(), d.limits...), "a new stream is created with the limits")
+	c.source.API.Domain = "nowhere"
+	assert.Equal(t, 2, apply(t.Context(), d.limits...))
+}
