@@ -16,3 +16,8 @@ func TestSplitListSplitsAtCommas(t *testing.T) {
 		require.Equal(t, v.want, SplitList(v.values), "%q", v.values)
 	}
 }
+
+func TestSplitNamesDropsEmptyNames(t *testing.T) {
+	require.Empty(t, SplitNames([]string{" ,"}))
+	require.Equal(t, []string{"a", "b"}, SplitNames([]string{"a,,b"}))
+}

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"io"
@@ -79,4 +80,32 @@ func TestOutputIsWrittenAtomically(t *testing.T) {
 	left, err = os.ReadDir(dir)
 	require.NoError(t, err)
 	require.Len(t, left, 3, "only the two outputs and the unrelated link may exist")
+}
+
+func TestOutputIsCompressedByItsExtensionAndCanBeReadAgain(t *testing.T) {
+	enterTempDir(t)
+	write := func(w io.Writer) error { _, err := io.WriteString(w, "text"); return err }
+	var stdio bytes.Buffer
+	for name, magic := range map[string]string{"-": "", "a.gz": "\x1f\x8b", "a.zst": "\x28\xb5"} {
+		require.EqualError(t, WithOutput(name, &stdio, func(io.Writer) error { return io.EOF }), "EOF")
+		require.NoError(t, WithOutput(name, &stdio, write))
+		raw, _ := os.ReadFile(name)
+		require.Equal(t, magic, string(raw[:min(2, len(raw))]))
+		require.NoError(t, WithTextInput(t.Context(), name, &stdio, func(r io.Reader) error {
+			text, err := io.ReadAll(r)
+			require.Equal(t, "text", string(text), name)
+			return err
+		}))
+	}
+}
+
+func TestUnreadableInputIsNamed(t *testing.T) {
+	enterTempDir(t)
+	open := func(io.Reader) (io.Reader, error) { return nil, syscall.ENOENT }
+	for name, want := range map[string]string{"missing": "open missing", ".": "failed to read .", "": "failed to read standard input"} {
+		err := WithInput(t.Context(), name, nil, open, func(r io.Reader) error { _, err := io.ReadAll(r); return err })
+		require.EqualError(t, err, want+": no such file or directory")
+		require.ErrorAs(t, err, new(UnreadableError))
+		require.ErrorIs(t, err, syscall.ENOENT)
+	}
 }

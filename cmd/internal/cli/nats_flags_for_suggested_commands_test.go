@@ -19,3 +19,12 @@ func TestSuggestedCredentialFilesWorkInAnyDirectory(t *testing.T) {
 func TestStoragePathIsNotSuggestedWithoutACheckpoint(t *testing.T) {
 	require.Empty(t, LegacySettingFlags(t.TempDir()))
 }
+
+func TestEveryCredentialFileGetsAnAbsolutePath(t *testing.T) {
+	in := func(dir string) jetstream.Config {
+		return jetstream.Config{PasswordFile: dir + "a", TokenFile: dir + "b", NKeyFile: dir + "c", CredentialsFile: dir + "d",
+			CAFile: dir + "e", CertFile: dir + "f", KeyFile: dir + "g"}
+	}
+	dir := enterTempDir(t)
+	require.Equal(t, in(dir+"/"), WithAbsolutePaths(in("")))
+}

@@ -1,14 +1,17 @@
 package cli
 
 import (
+	"log/slog"
 	"os/exec"
 	"reflect"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -54,5 +57,27 @@ func TestEveryFlagOfNATS(t *testing.T) {
 		}
 		require.Equal(t, map[string]any{fields[name]: true}, set, arg)
 		require.Equal(t, []string{arg}, ConnectionFlags(f.ConnectionConfig("", nil), source))
+	}
+}
+
+func TestNATSListsAreSplitAndChecked(t *testing.T) {
+	f := parse(t, AddNATSFlags, "--nats.url=a,b", "--nats.subjects=c,d")
+	connection := f.ConnectionConfig("me", slog.Default())
+	require.Equal(t, jetstream.Config{URLs: []string{"a", "b"}, Name: "me", Logger: slog.Default(), InboxPrefix: "_INBOX"}, connection)
+	source, err := f.SourceOptions()
+	require.NoError(t, err)
+	require.Equal(t, jetstream.Options{Stream: "BOT_EVENTS", Subjects: []string{"c", "d"}}, source)
+	require.Equal(t, []string{"--nats.url=a,b", "--nats.subjects=c,d"}, ConnectionFlags(jetstream.Config{URLs: connection.URLs}, source))
+	_, err = parse(t, AddNATSFlags, "--nats.stream=a.b").SourceOptions()
+	require.ErrorContains(t, err, "invalid --nats.stream")
+}
+
+func TestRetentionIsAtLeastAnHour(t *testing.T) {
+	add := func(c FlagSet) *time.Duration { return AddMaxAgeFlag(c, "") }
+	require.Zero(t, *parse(t, add))
+	require.Equal(t, time.Hour, *parse(t, add, "--nats.create-max-age=60m"))
+	for _, flag := range []string{"--nats.create-max-age=59m", "--nats.create-max-age=22"} {
+		_, err := tryParse(add, flag)
+		require.EqualError(t, err, flag+" must be a duration of at least 1h, such as 36h, 22d or 8w")
 	}
 }

@@ -81,3 +81,25 @@ func TestManPageRendersWithoutWarnings(t *testing.T) {
 		assert.Contains(t, string(out), text)
 	}
 }
+
+func TestManPageSource(t *testing.T) {
+	golden.File(t, "testdata/my-tool.1", sample().ManPage())
+}
+
+func TestGlobalFlagsRequestTheManPageAndTheCompletions(t *testing.T) {
+	m := sample()
+	for arg, want := range map[string]string{
+		"--help-man": m.ManPage(), "--completion-script-bash": m.BashCompletion(), "--completion-script-zsh": m.ZshCompletion(), "--cache": "",
+	} {
+		text, ok := sample().Requested([]string{"serve", arg})
+		assert.Equal(t, want, text, arg)
+		assert.Equal(t, want != "", ok, arg)
+	}
+}
+
+func TestHelpWrapsAfterEightyCharacters(t *testing.T) {
+	long := strings.Repeat("x", 76)
+	var w helpWriter
+	w.wrap("* ", long+" a "+long+" bc")
+	assert.Equal(t, "* "+long+" a\n  "+long+"\n  bc\n", w.String())
+}

@@ -169,3 +169,53 @@ func TestDescriptorOfARegularFileIsContinued(t *testing.T) {
 	}
 	require.Equal(t, "<new><new>", contentOf(t, "log"))
 }
+
+func TestDirOfABareNameIsTheWorkingDirectory(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.Equal(t, ".", Dir("out"))
+	require.Empty(t, Dir(oldFile(t, "file", 0o600)+"/out"))
+}
+
+func TestErrorsOmitTheTemporaryName(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.EqualError(t, Write("missing/out", writeNew), "failed to create the file: no such file or directory")
+	require.EqualError(t, Write(oldFile(t, "file", 0o600)+"/out", writeNew), "failed to create the file: not a directory")
+	require.EqualError(t, Write(".", writeNew), "failed to open the file: is a directory")
+}
+
+func TestFailedRenameIsReported(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.ErrorIs(t, Write("out", func(*os.File) error { return os.Mkdir("out", 0o700) }), fs.ErrExist)
+	require.Equal(t, []string{"out"}, namesIn(t, "."))
+}
+
+func TestOnlyAProtectedDirectoryEntryCausesOverwriting(t *testing.T) {
+	for errno, want := range map[syscall.Errno]bool{syscall.EACCES: true, syscall.EROFS: true, syscall.EBUSY: true, syscall.ENOSPC: false} {
+		require.Equal(t, want, forbidsReplacing(&fs.PathError{Err: errno}), errno)
+	}
+}
+
+func TestOverwritingChangesTheSameFileOnlyAfterSuccess(t *testing.T) {
+	dir := t.TempDir()
+	t.Chdir(dir)
+	t.Setenv("TMPDIR", dir)
+	require.NoError(t, os.WriteFile("out", []byte("longer"), 0o600))
+	before := infoOf(t, "out")
+	require.ErrorIs(t, overwriteViaTempDir("out", func(*os.File) error { return io.EOF }), io.EOF)
+	require.Equal(t, "longer", contentOf(t, "out"))
+	require.NoError(t, overwriteViaTempDir("out", writeNew))
+	require.Equal(t, "new", contentOf(t, "out"))
+	require.Equal(t, []string{"out"}, namesIn(t, "."))
+	require.NoError(t, overwriteFromFile("out", oldFile(t, "source", 0o600)))
+	require.Equal(t, "old", contentOf(t, "out"))
+	require.True(t, os.SameFile(before, infoOf(t, "out")))
+
+	require.EqualError(t, overwriteViaTempDir("missing", nil), "failed to open the file: no such file or directory")
+	require.ErrorIs(t, overwriteFromFile("out", "missing"), fs.ErrNotExist)
+	require.ErrorIs(t, overwriteFromFile("out", "."), syscall.EISDIR)
+	require.NoError(t, os.Symlink("out", "link"))
+	require.ErrorIs(t, overwriteFromFile("link", "source"), syscall.ELOOP)
+	require.ErrorIs(t, overwriteViaTempDir("link", writeNew), syscall.ELOOP)
+	t.Setenv("TMPDIR", "missing")
+	require.ErrorIs(t, overwriteViaTempDir("out", writeNew), fs.ErrNotExist)
+}
