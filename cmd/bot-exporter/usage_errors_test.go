@@ -5,6 +5,7 @@ import (
 	"context"
 	"net"
 	"os"
+	"slices"
 	"strings"
 	"testing"
 
@@ -202,7 +203,9 @@ func TestReleasedFlagsKeepTheirDefaults(t *testing.T) {
 	released, err := os.ReadFile("testdata/flags.txt")
 	require.NoError(t, err)
 	for line := range strings.Lines(string(released)) {
-		require.Contains(t, lines, strings.TrimSuffix(line, "\n"), "a released flag was removed or its default changed")
+		if !slices.Contains(lines, strings.TrimSuffix(line, "\n")) {
+			t.Fatalf("a released flag was removed or its default changed: %s", line)
+		}
 	}
 	if golden.Updating() {
 		require.NoError(t, os.WriteFile("testdata/flags.txt", []byte(strings.Join(lines, "\n")+"\n"), 0o644))

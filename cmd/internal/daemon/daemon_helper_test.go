@@ -141,11 +141,16 @@ func (d testDaemon) newEngine(t *testing.T) (*exporter.Engine, *storage.Store) {
 func (d testDaemon) startEngine(t *testing.T, s testStream) (*exporter.Engine, *storage.Store) {
 	t.Helper()
 	engine, store := d.newEngine(t)
+	d.runEngine(t, engine, s)
+	return engine, store
+}
+
+func (d testDaemon) runEngine(t *testing.T, engine *exporter.Engine, s testStream) {
+	t.Helper()
 	source, err := jetstream.NewSource(s.nc, d.source)
 	require.NoError(t, err)
 	inBackground(t, func(ctx context.Context) error { return engine.Run(ctx, source) })
 	proctest.Until(t, "the engine is live", func() bool { return engine.Status().Phase == exporter.PhaseLive }, d.logged.String)
-	return engine, store
 }
 
 func listenLocally(t *testing.T) net.Listener {

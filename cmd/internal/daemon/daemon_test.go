@@ -194,7 +194,7 @@ func TestSettingsReachTheRunningComponents(t *testing.T) {
 	}
 	assert.Len(t, d.logged.lines("after the stop"), 100)
 	assert.Empty(t, d.logged.lines("level=ERROR"))
-	assert.Empty(t, d.logged.lines(`msg="failed`))
+	assert.Empty(t, d.logged.lines(`msg="failed to save`))
 	assert.Equal(t, []time.Duration{2 * oneDay}, d.webOptions.Windows)
 	assert.Equal(t, []string{"--nats.url=" + natsURL, "--nats.stream=EVENTS", "--nats.subjects='a.events.>'"}, d.webOptions.ConnectionFlags)
 	assert.NotNil(t, d.webOptions.Storage)

@@ -46,7 +46,11 @@ func TestDemoStoresItsHistoryAndPrintsItsAddresses(t *testing.T) {
 	assert.Equal(t, 110*oneDay, info.Config.MaxAge)
 	assert.GreaterOrEqual(t, info.Config.MaxMsgSize, int32(200_000))
 	story := newDemoStory(sunday.Add(oneDay))
-	assert.WithinRange(t, info.State.LastTime, story.release.At, time.Now())
+	var untilMonday uint64
+	for range story.simulator(7, 0.02).Until(story.now) {
+		untilMonday++
+	}
+	assert.GreaterOrEqual(t, info.State.Msgs, untilMonday)
 	first, err := js.GetMsg("BOT_EVENTS", 1)
 	require.NoError(t, err)
 	at, e := story.simulator(7, 0.02).Next()

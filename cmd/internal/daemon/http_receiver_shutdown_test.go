@@ -20,6 +20,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 // This test checks how long the HTTP receiver keeps running after the stop signal. If a readiness probe
@@ -147,5 +148,35 @@ func TestUnfinishedRequestIsToldToRetryAtShutdown(t *testing.T) {
 		require.Empty(t, response.Header.Get("Retry-After"), "OTLP senders use their own backoff")
 		client.Close()
 		require.NoError(t, <-done)
+	})
+}
+
+func TestRequestThatIgnoresTheAbortLosesItsConnection(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		defer time.Sleep(2 * time.Hour) // Let all goroutines exit.
+		start := time.Now()
+		aborted := make(chan time.Duration, 1)
+		server := web.NewServer(http.HandlerFunc(func(_ http.ResponseWriter, r *http.Request) {
+			<-r.Context().Done()
+			aborted <- time.Since(start)
+			time.Sleep(time.Hour)
+		}), slog.New(slog.DiscardHandler))
+		server.BaseContext = func(net.Listener) context.Context { return t.Context() } // The server of a real receiver has this hook.
+		l := make(proctest.Pipes)
+		ctx, stop := context.WithCancel(t.Context())
+		done := make(chan error)
+		go func() { done <- serveAndDrain(ctx, server, func(s *http.Server) error { return s.Serve(l) }) }()
+		client, conn := net.Pipe()
+		defer client.Close()
+		l <- conn
+		_, err := io.WriteString(client, "GET / HTTP/1.1\r\nHost: x\r\n\r\n")
+		require.NoError(t, err)
+		synctest.Wait()
+		stop()
+		require.NoError(t, <-done)
+		require.Equal(t, 15*time.Second, <-aborted)
+		_, err = client.Read(make([]byte, 1))
+		require.ErrorIs(t, err, io.EOF)
+		require.Equal(t, 18*time.Second, time.Since(start))
 	})
 }

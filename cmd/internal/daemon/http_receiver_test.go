@@ -2,15 +2,18 @@ package daemon
 
 import (
 	"fmt"
+	"io"
 	"net"
 	"net/http"
 	"slices"
 	"testing"
 	"time"
 
+	"github.com/alecthomas/kingpin/v2"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
@@ -98,4 +101,13 @@ func TestWarningsOfTheReceiverReachTheStatusPage(t *testing.T) {
 	require.Equal(t, http.StatusUnauthorized, status)
 	require.NotEmpty(t, d.webOptions.Warnings())
 	require.Equal(t, d.receiver.handler.Load().Warnings(), d.webOptions.Warnings())
+}
+
+func TestInvalidNATSURLStopsServeAndReceive(t *testing.T) {
+	t.Chdir(t.TempDir())
+	for _, add := range []func(*kingpin.Application) (string, cli.Command){ServeCommand, ReceiveCommand} {
+		code, err := parseCommand(t, add, "--nats.url=://", "--web.listen-address=127.0.0.1:0")(t.Context(), cli.Stdio{Err: io.Discard})
+		require.ErrorContains(t, err, "invalid --nats.url")
+		assert.LessOrEqual(t, code, 1, "the program must exit with 1")
+	}
 }

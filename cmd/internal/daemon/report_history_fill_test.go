@@ -11,6 +11,7 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -131,4 +132,27 @@ func TestFillAndNewLimitsWaitUntilTheEngineHasCaughtUp(t *testing.T) {
 		time.Sleep(time.Minute)
 		assert.True(t, fill.pending.Load())
 	})
+}
+
+func TestFillSkipsAStreamWithoutEventsFromBeforeTheUpgrade(t *testing.T) {
+	s := startStream(t, 2)
+	d := upgradedDaemon(t, s)
+	engine, _ := d.newEngine(t)
+	store := &flakyStore{}
+	_, fill := d.reportConfig(engine, store)
+	require.NoError(t, fill.attempt(t.Context()))
+	require.Equal(t, 1, store.calls, "the last message that was counted before the upgrade belongs to the fill")
+
+	_, fill = d.reportConfig(engine, store)
+	_, err := s.js.Publish("a.events.shop.web", userMessage(9, time.Now(), ""))
+	require.NoError(t, err)
+	s.keepNewest(t, 1)
+	require.NoError(t, fill.attempt(t.Context()))
+
+	require.NoError(t, s.js.DeleteStream("EVENTS"))
+	_, err = s.js.AddStream(&nats.StreamConfig{Name: "EVENTS", Subjects: d.source.Subjects})
+	require.NoError(t, err)
+	require.NoError(t, fill.attempt(t.Context()))
+	assert.Equal(t, 1, store.calls)
+	assert.Zero(t, fill.all.Load())
 }

@@ -3,6 +3,7 @@ package daemon
 import (
 	"context"
 	"fmt"
+	"net/http"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -173,4 +174,21 @@ func TestReportsWaitOnlyForKnownEvents(t *testing.T) {
 		})
 		require.ErrorIs(t, err, context.Canceled)
 	})
+}
+
+func TestReloadDiscardsCachedReports(t *testing.T) {
+	s := startStream(t, 2, 1)
+	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir(), "--web.enable-lifecycle")...)
+	address, _ := d.start(t)
+	page := address + "/report?format=csv&from=" + dateDaysAgo(3) + "T01:01:01Z&to=" + dateDaysAgo(1) + "T23:01:01Z"
+	connections := func() uint64 { // Each replay connects to the server.
+		require.Equal(t, "2", messagesIn(get(t, page)))
+		state, err := s.server.NATS().Varz(nil)
+		require.NoError(t, err)
+		return state.TotalConnections
+	}
+	before := connections()
+	status, text := request(t, http.MethodPost, address+"/-/reload", "")
+	require.Equal(t, http.StatusOK, status, text)
+	assert.Greater(t, connections(), before)
 }

@@ -45,7 +45,9 @@ func TestReplayMayUseSeventyPercentOfTheMemoryLimit(t *testing.T) {
 	runtime.GC() // The second collection empties the pools.
 	live := int64(runtimeMetric("/gc/heap/live:bytes"))
 	debug.SetMemoryLimit(live * 100 / 65)
+	forced := runtimeMetric("/gc/cycles/forced:gc-cycles")
 	assert.False(t, newHeapGuard().exceeded())
+	assert.Equal(t, forced, runtimeMetric("/gc/cycles/forced:gc-cycles"), "a small heap needs no collection")
 	debug.SetMemoryLimit(live * 100 / 75)
 	assert.True(t, newHeapGuard().exceeded())
 	runtime.KeepAlive(ballast)

@@ -173,3 +173,9 @@ func TestServeFailsIfAComponentCannotStart(t *testing.T) {
 		})
 	}
 }
+
+func TestServeIsTheDefaultCommand(t *testing.T) {
+	app := kingpin.New("", "")
+	name, _ := ServeCommand(app)
+	require.True(t, app.GetCommand(name).Model().Default)
+}

@@ -2,12 +2,15 @@ package daemon
 
 import (
 	"context"
+	"sync/atomic"
+	"syscall"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -98,4 +101,41 @@ func TestOnlyFailedLimitsAreRetriedAndAFailureIsLoggedOnce(t *testing.T) {
 	assert.Zero(t, apply(t.Context(), d.limits...), "a new stream is created with the limits")
 	c.source.API.Domain = "nowhere"
 	assert.Equal(t, 2, apply(t.Context(), d.limits...))
+}
+
+// fullStore cannot save checkpoints while it is full.
+type fullStore struct {
+	exporter.Store
+	full     atomic.Bool
+	failures atomic.Int64
+}
+
+func (s *fullStore) Save(c *exporter.Checkpoint) error {
+	if s.full.Load() {
+		s.failures.Add(1)
+		return syscall.ENOSPC
+	}
+	return s.Store.Save(c)
+}
+
+func TestEventsAreKeptWhileNoCheckpointCanBeWritten(t *testing.T) {
+	s := startStream(t, 9, 1)
+	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir(), "--nats.create-max-age=3d")...)
+	_, disk := d.newEngine(t)
+	store := &fullStore{Store: disk}
+	store.full.Store(true)
+	engine, err := exporter.New(d.cfg, store, d.log.Logger)
+	require.NoError(t, err)
+	d.runEngine(t, engine, s)
+	c := &limitChanger{nc: s.nc, source: d.source, broker: s.server, log: d.log.Logger, pending: d.limits, lastErr: map[string]string{}}
+	c.apply(t.Context(), stream.Position{})
+	before := store.failures.Load()
+	inBackground(t, func(ctx context.Context) error {
+		c.retry(ctx, engine, stream.Position{})
+		return nil
+	})
+	proctest.Until(t, "more checkpoints have failed", func() bool { return store.failures.Load() >= before+2 }, d.logged.String)
+	assert.Equal(t, 60*oneDay, streamInfo(t, s.js, "EVENTS").Config.MaxAge)
+	store.full.Store(false)
+	d.logged.find(t, "changed the stream's retention")
 }

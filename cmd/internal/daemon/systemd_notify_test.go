@@ -2,7 +2,9 @@ package daemon
 
 import (
 	"context"
+	"io"
 	"log/slog"
+	"net"
 	"os"
 	"strconv"
 	"strings"
@@ -103,4 +105,18 @@ func (e *lockedEngine) Status() (s exporter.Status) {
 func (e *lockedEngine) Healthy() (ok bool) {
 	e.change(func() { ok = e.engine.Healthy() })
 	return ok
+}
+
+func TestRunningDaemonNotifiesSystemd(t *testing.T) {
+	t.Chdir(t.TempDir()) // The name of a socket must be short.
+	socket, err := net.ListenPacket("unixgram", "socket")
+	require.NoError(t, err)
+	t.Cleanup(func() { _ = socket.Close() })
+	t.Setenv("NOTIFY_SOCKET", "socket")
+	var received testLog
+	go func() { _, _ = io.Copy(&received, socket.(io.Reader)) }()
+	_, stop := parseEmbedded(t, t.TempDir()).start(t)
+	received.find(t, "READY=1")
+	stop()
+	received.find(t, "STOPPING=1")
 }
