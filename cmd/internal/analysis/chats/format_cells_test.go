@@ -50,6 +50,7 @@ func TestExcelCellsAreTextAndRunNoFormula(t *testing.T) {
 		{chatID("-NxQ_push"), `="-NxQ_push"`}, {chatID("@ada:example.org"), `="@ada:example.org"`},
 		{chatID("=SUM(1)"), "'=SUM(1)"}, {chatID("-1+cmd|x!A0"), "'-1+cmd|x!A0"}, {chatID(`1"&X(1)&"`), `1"&X(1)&"`},
 		{chatID("1,=X(1)"), "1,'=X(1)"}, {"1;＝X(1)", "1;'＝X(1)"},
+		{long[:255], `="` + long[:255] + `"`}, {long[:256], long[:256]},
 		{decimal(2), "2"}, {decimal(0.04), "=40000000/1000000000"},
 	} {
 		t.Run(c.want, func(t *testing.T) { require.Equal(t, c.want, formatExcel(c.cell)) })

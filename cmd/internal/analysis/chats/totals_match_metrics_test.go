@@ -111,13 +111,19 @@ func metricValue(set *collectors.Set, count collectors.Count) (total float64) {
 }
 
 func TestSumsOverRecordsEqualMetrics(t *testing.T) {
-	streams := [][]event.Event{randomTraffic(1), randomTraffic(2)}
+	streams := [][]event.Event{randomTraffic(1)}
+	if !testing.Short() {
+		streams = append(streams, randomTraffic(2))
+	}
 	for name, o := range map[string]Options{
 		"as chats reads them":   {},
 		"as why reads them":     {Quiet: 3 * time.Minute, Keep: 15 * time.Minute, Turns: true},
 		"as verdict reads them": {Quiet: 10 * time.Minute, Old: "/old", New: "/new"},
 	} {
 		for i, k := range catalog {
+			if testing.Short() && o.Quiet > 0 && i%4 != 0 { // the options affect all KPIs alike
+				continue
+			}
 			t.Run(fmt.Sprint(name, "/", k.Name, i), func(t *testing.T) {
 				counts := map[*collectors.Tally]collectors.Count{k.PerChat.Numerator: k.Numerator}
 				o.Tallies, o.Itemize = []*collectors.Tally{k.PerChat.Numerator}, collectors.Quotient{}
