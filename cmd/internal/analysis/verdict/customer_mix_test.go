@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // customers divides the chats of a botModel into segments whose sizes follow Zipf's law.
@@ -57,17 +58,21 @@ func customerDays(n int, campaign, change float64) func(*botModel) {
 }
 
 func TestReleaseIsNotBlamedForTheMixOfCustomers(t *testing.T) {
+	testutil.Slow(t)
+	const runs = 50
 	for name, simulate := range map[string]func(*botModel){
 		"same mix":                   customerDays(200, 0, 0),
 		"a difficult customer grows": customerDays(200, 0.2, 0),
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			require.LessOrEqual(t, 100*verdicts(t, runs(50), simulate)[Worse], 3*runs(50))
+			require.LessOrEqual(t, 100*verdicts(t, runs, simulate)[Worse], 3*runs)
 		})
 	}
 }
 
 func TestManySegmentsDoNotHideAFivePointDrop(t *testing.T) {
-	require.GreaterOrEqual(t, 100*verdicts(t, runs(50), customerDays(200, 0, -0.05))[Worse], 90*runs(50))
+	testutil.Slow(t)
+	const runs = 50
+	require.GreaterOrEqual(t, 100*verdicts(t, runs, customerDays(200, 0, -0.05))[Worse], 90*runs)
 }

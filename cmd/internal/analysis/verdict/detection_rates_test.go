@@ -13,16 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
-
-// runs returns how many random comparisons a test should make: the given number, or a tenth of it
-// under -short.
-func runs(all int) int {
-	if testing.Short() {
-		return all / 10
-	}
-	return all
-}
 
 // botModel generates the finished chats of a simulated bot, whose results vary by topic and user.
 // It skips the events, so that a test can make hundreds of comparisons.
@@ -131,6 +123,8 @@ func verdicts(t *testing.T, n int, simulate func(*botModel)) map[string]int {
 // across random bots, numbers of chats and lengths of history, even if a marketing campaign makes
 // the hardest topic more frequent.
 func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
+	testutil.Slow(t)
+	const runs = 600
 	size := func(m *botModel) int { return int(60 * math.Exp(4*m.Float64())) } // up to 3,300 chats
 	for name, simulate := range map[string]func(*botModel){
 		"canary":                func(m *botModel) { m.addCanary(size(m), 0) },
@@ -144,7 +138,7 @@ func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			require.LessOrEqual(t, 100*verdicts(t, runs(600), simulate)[Worse], 3*runs(600))
+			require.LessOrEqual(t, 100*verdicts(t, runs, simulate)[Worse], 3*runs)
 		})
 	}
 }
@@ -152,18 +146,21 @@ func TestUnchangedBotIsRarelyJudgedWorse(t *testing.T) {
 // If a release lowers the containment rate by five percentage points, at least 90% of the
 // comparisons must give the verdict "worse". Each day or version has 3,000 chats.
 func TestFivePointContainmentDropIsDetected(t *testing.T) {
+	testutil.Slow(t)
+	const runs = 200
 	for name, simulate := range map[string]func(*botModel){
 		"canary":         func(m *botModel) { m.addCanary(3000, -0.05) },
 		"days are alike": func(m *botModel) { m.addDays(7, 3000, 0, -0.05) },
 	} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
-			require.GreaterOrEqual(t, 100*verdicts(t, runs(200), simulate)[Worse], 90*runs(200))
+			require.GreaterOrEqual(t, 100*verdicts(t, runs, simulate)[Worse], 90*runs)
 		})
 	}
 }
 
 func TestBaselineFollowsWhatIsUsualForTheBot(t *testing.T) {
+	testutil.Slow(t)
 	for name, c := range map[string]struct {
 		shifts      []float64 // of containment, from the new day back in time
 		releaseDays int       // how long ago an earlier release was; 0 if there was none
@@ -195,6 +192,7 @@ func TestBaselineFollowsWhatIsUsualForTheBot(t *testing.T) {
 // A mix of topics that explains a drop may come from a campaign or from the release, so the release
 // is not approved.
 func TestChangedTopicMixDoesNotApproveAClearDrop(t *testing.T) {
+	testutil.Slow(t)
 	for campaign, want := range map[float64]string{0.1: MayStay, 0.45: TooFewChats, 1: Worse} {
 		m := newBotModel(2)
 		for d := 7; d > 0; d-- {
@@ -212,6 +210,7 @@ func TestChangedTopicMixDoesNotApproveAClearDrop(t *testing.T) {
 // bot is silent, the verdict must be "worse". If they all come from one user, as with an automated
 // client, they must not change the verdict.
 func TestSilentBotIsWorseButAutomatedUserIsIgnored(t *testing.T) {
+	testutil.Slow(t)
 	for want, user := range map[string]uint64{Worse: 0, MayStay: 1 << 40} {
 		m := newBotModel(7)
 		m.addDays(7, 3000, 0, 0)
@@ -250,13 +249,16 @@ func TestThreeLargestShiftsAreReported(t *testing.T) {
 }
 
 func TestShortBaselineDoesNotApproveAClearDrop(t *testing.T) {
+	testutil.Slow(t)
+	const runs = 50
 	for days := 1; days < minBaselineDays; days++ {
-		counts := verdicts(t, runs(50), func(m *botModel) { m.addDays(days, 3000, 0, -0.05) })
-		require.LessOrEqual(t, 100*counts[MayStay], 5*runs(50), "%d earlier days", days)
+		counts := verdicts(t, runs, func(m *botModel) { m.addDays(days, 3000, 0, -0.05) })
+		require.LessOrEqual(t, 100*counts[MayStay], 5*runs, "%d earlier days", days)
 	}
 }
 
 func TestCanaryThatGetsOtherTrafficIsInDoubt(t *testing.T) {
+	testutil.Slow(t)
 	s, easy, hard := newStream(), healthy(), healthy()
 	hard.channel, hard.handover = "voice", 0.5
 	s.add(0, easy)

@@ -6,9 +6,12 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestChangedEvaluatorsAreNamedWithoutFailingTheRelease(t *testing.T) {
+	testutil.Slow(t)
 	type rates = map[string]float64
 	for name, c := range map[string]struct {
 		old, now rates

@@ -15,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 var (
@@ -64,6 +65,7 @@ func newStream() *stream { return &stream{Rand: rand.New(rand.NewPCG(1, 2))} }
 func (s *stream) chance(p float64) bool { return s.Float64() < p }
 
 func (s *stream) add(daysEarlier int, b behavior) {
+	s.messages = slices.Grow(s.messages, b.chats*(2+5*b.turns))
 	for i := range b.chats {
 		s.chat(releaseTime.AddDate(0, 0, -daysEarlier).Add(b.hours/time.Duration(b.chats)*time.Duration(i)), &b)
 	}
@@ -139,10 +141,7 @@ func (s *stream) chat(at time.Time, first *behavior) {
 func (s *stream) judge(t *testing.T, oldRelease, newRelease string, tolerances Tolerances) *Result {
 	t.Helper()
 	c, set := NewCollector(collectors.Defaults(), oldRelease, newRelease)
-	slices.SortStableFunc(s.messages, func(a, b message) int { return cmp.Compare(a.Time, b.Time) })
-	for _, m := range s.messages {
-		set.Apply(m.Time, &m.Event, m.reject)
-	}
+	applyInOrder(set, s.messages)
 	for at := set.Clock(); at < releaseTime.Add(testPeriod+time.Hour).UnixNano(); at += int64(5 * time.Minute) {
 		set.Apply(at, &event.Event{}, nil)
 	}
@@ -187,6 +186,7 @@ func findings(r *Result) string {
 }
 
 func TestFewerChatsWithOneMessageAreNotCalledBetter(t *testing.T) {
+	testutil.Slow(t)
 	old := healthy()
 	old.turns = 1
 	r := deployments["periods"](t, old, healthy(), defaultTolerances)
@@ -195,6 +195,7 @@ func TestFewerChatsWithOneMessageAreNotCalledBetter(t *testing.T) {
 }
 
 func TestVerdictsOnReleases(t *testing.T) {
+	testutil.Slow(t)
 	type change = func(*behavior)
 	for name, c := range map[string]struct {
 		both, release    change
@@ -283,6 +284,7 @@ func TestVerdictsOnReleases(t *testing.T) {
 }
 
 func TestReleaseThatJustStoppedReplyingIsNotApproved(t *testing.T) {
+	testutil.Slow(t)
 	s, b := newStream(), healthy()
 	b.chats = 3000
 	s.add(0, b)
@@ -298,6 +300,7 @@ func TestReleaseThatJustStoppedReplyingIsNotApproved(t *testing.T) {
 }
 
 func TestTolerancesAllowASlowerAndCostlierRelease(t *testing.T) {
+	testutil.Slow(t)
 	now := healthy()
 	now.cost, now.latency = 2*now.cost, 2*now.latency
 	judge := deployments["canary"]
@@ -306,6 +309,7 @@ func TestTolerancesAllowASlowerAndCostlierRelease(t *testing.T) {
 }
 
 func TestCanaryWithoutSessionAffinity(t *testing.T) {
+	testutil.Slow(t)
 	for lost, want := range map[float64]string{0.1: MayStay, 0.9: Worse} {
 		s, old, canary := newStream(), healthy(), healthy()
 		old.chats, old.turns, old.lost, old.other = 4000, 4, 0.1, &canary
@@ -318,6 +322,7 @@ func TestCanaryWithoutSessionAffinity(t *testing.T) {
 }
 
 func TestEachBotIsJudgedSeparately(t *testing.T) {
+	testutil.Slow(t)
 	for _, c := range []struct {
 		chats          int
 		handover       float64
