@@ -57,7 +57,8 @@ func (q *Question) criteria(baseline []float32) []criterion {
 		}
 	}
 	for _, quantile := range quantiles {
-		low := float32(twoDigits(at(1-quantile) - scoreMargin))
+		below := float32(at(1-quantile)) - scoreMargin // in the precision of the amounts, so that 0.05 - 0.05 is 0
+		low := float32(twoDigits(float64(below)))
 		if m.NoDirection && low > 0 {
 			add(criterion{q.describeLimit("less", low), func(n float32) bool { return n < low }})
 		}
