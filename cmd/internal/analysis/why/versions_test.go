@@ -7,9 +7,11 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestCanaryVersionIsNamedAsTheCause(t *testing.T) {
+	testutil.Slow(t)
 	events := simulatedEvents(1)
 	for i := range events {
 		e := &events[i].Event
@@ -24,6 +26,7 @@ func TestCanaryVersionIsNamedAsTheCause(t *testing.T) {
 }
 
 func TestCanarySourceIsNamedAsTheCause(t *testing.T) {
+	testutil.Slow(t)
 	events := simulatedEvents(1)
 	for i := range events {
 		if e := &events[i].Event; i > len(events)*3/4 && crc32.ChecksumIEEE([]byte(e.Chat))%4 == 0 && e.Kind == event.MessageBot {
