@@ -133,3 +133,32 @@ func TestRetiredLabelValuesKeepTheirHistory(t *testing.T) {
 	}
 	require.Equal(t, map[string][]float64{"a": {0, 1, 2}, "b": {0, 1}}, values)
 }
+
+func TestRangeIncludesBothOfItsEnds(t *testing.T) {
+	minute := func(n time.Duration) time.Time { return scenario.Start.Add(n * time.Minute) }
+	for name, c := range map[string]struct {
+		Range
+		end         time.Time
+		first, last time.Duration
+	}{
+		"unbounded":      {first: 1, last: 7},
+		"given end":      {end: minute(9), first: 1, last: 9},
+		"on steps":       {Range: Range{From: minute(3), Until: minute(5)}, first: 3, last: 5},
+		"between steps":  {Range: Range{From: minute(2).Add(1), Until: minute(5).Add(-1)}, first: 3, last: 4},
+		"past the limit": {Range: Range{Until: minute(5), RecordPastUntil: true}, first: 1, last: 7},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c.Step = time.Minute
+			c.Filter = func(d *metric.Def) bool { return d == collectors.CustomEvents }
+			set := collectors.New(collectors.Defaults())
+			recorder, _ := Record(t.Context(), set, c.Range, 0, t.TempDir()+"/missing") // the history falls back to memory
+			defer recorder.Close()
+			scenario.Apply(t, set, "00:02:00 shop web - custom \"event\":\"order\"\n00:06:30")
+			h, err := recorder.History(c.end)
+			require.NoError(t, err)
+			times := h.stepTimes()
+			require.Equal(t, []int64{minute(c.first).UnixMilli(), minute(c.last).UnixMilli()}, []int64{times[0], times[len(times)-1]})
+			require.Len(t, parseSamples(t, openMetricsText(t, h, nil), ""), len(times))
+		})
+	}
+}

@@ -20,6 +20,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
 
@@ -147,12 +148,19 @@ func TestRemoteWriteRecognizesTooOldErrors(t *testing.T) {
 			remote, err := NewRemoteWrite(RemoteOptions{URL: rejecting.URL, Client: rejecting.Client(), Log: slog.New(slog.DiscardHandler)})
 			require.NoError(t, err)
 			set := collectors.New(collectors.Defaults())
-			recorder, _ := Record(t.Context(), set, Range{Step: time.Minute}, time.Hour, t.TempDir())
+			recorder, _ := Record(t.Context(), set, Range{Step: time.Minute, Filter: func(d *metric.Def) bool { return d == self.Ready }}, time.Hour, t.TempDir())
 			defer recorder.Close()
 			applySimulated(set, 20, time.Minute, nil)
 			h, err := recorder.History(time.Time{})
 			require.NoError(t, err)
 			require.ErrorIs(t, remote.Write(t.Context(), h), errSamplesTooOld, text)
 		})
+	}
+}
+
+func TestRemoteWriteNeedsAURLWithAHost(t *testing.T) {
+	for _, url := range []string{"/api/v1/write", "%"} {
+		_, err := NewRemoteWrite(RemoteOptions{URL: url})
+		require.EqualError(t, err, `expected a URL such as http://prometheus:9090/api/v1/write, but got "`+url+`"`)
 	}
 }

@@ -179,6 +179,10 @@ func readBlock(t *testing.T, dir string, all map[string]map[string]float64) (nat
 				all[when][series] = v
 			}
 			require.NoError(t, it.Err())
+			require.Equal(t, m.MaxTime, it.AtT(), series)
+			it = chunk.Iterator(it)
+			it.Next()
+			require.Equal(t, m.MinTime, it.AtT(), series)
 		}
 	}
 	requireNativesMatchClassic(t, all, histograms)
