@@ -19,7 +19,8 @@ func (r *Reader) AsOf(c *Record, quietBy, now int64) *Record {
 	for state.changed > now && state.earlier != nil && state.earlier.Last == state.Last {
 		state = state.earlier
 	}
-	state.Segment, state.SegmentOfEvents = c.Segment, c.SegmentOfEvents // any event can reveal the segment
+	state.Segment = c.Segment // any event can reveal the segment
+	state.SegmentOfEvents = c.SegmentOfEvents
 	acceptedLater := !c.End.Unanswered
 	if state.End.Unanswered && (acceptedLater || r.isUndecided(state, now)) {
 		state = new(*state)

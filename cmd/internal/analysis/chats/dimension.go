@@ -28,11 +28,11 @@ const (
 	Custom
 )
 
-func (a Dimension) String() string {
+func (d Dimension) String() string {
 	return [...]string{
 		"bot", "channel", "language", "device", "browser", "source", "version", "segment",
 		"topic", "input", "agent", "provider", "model", "tool", "guardrail", "custom event",
-	}[a]
+	}[d]
 }
 
 // DimensionValue is a value of a dimension, such as a particular model or a particular error of a
@@ -43,18 +43,18 @@ type DimensionValue struct {
 	Error string // error of a failed call, or the verdict of a guardrail
 }
 
-func (t DimensionValue) String() string {
-	text := t.Dimension.String() + " " + t.Name
-	if t.Error != "" {
-		text += ": " + t.Error
+func (v DimensionValue) String() string {
+	text := v.Dimension.String() + " " + v.Name
+	if v.Error != "" {
+		text += ": " + v.Error
 	}
 	return text
 }
 
 // Quoted is like String, but puts the name in quotes, so that a name such as "orders" does not read as a part of the sentence.
-func (t DimensionValue) Quoted() string {
-	t.Name = `"` + t.Name + `"`
-	return t.String()
+func (v DimensionValue) Quoted() string {
+	v.Name = `"` + v.Name + `"`
+	return v.String()
 }
 
 // usedValues returns the input type, provider, model, tool, blocking guardrail or custom event name
@@ -78,9 +78,9 @@ func usedValues(f *session.Fact) [3]DimensionValue {
 	return [3]DimensionValue{}
 }
 
-func failedValue(a Dimension, name, err string) DimensionValue {
+func failedValue(d Dimension, name, err string) DimensionValue {
 	if err == "" {
 		return DimensionValue{}
 	}
-	return DimensionValue{a, name, err}
+	return DimensionValue{d, name, err}
 }

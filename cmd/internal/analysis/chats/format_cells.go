@@ -86,7 +86,8 @@ var plainID = regexp.MustCompile(`^[-+@\pL\pN _.:/]+$`)
 // text nor text with quotes, so such text needs no formula.
 func excelText(text string) string {
 	escaped := report.EscapeTabSeparatedFormula(text)
-	if escaped != text && !plainID.MatchString(text) || len(text) > maxExcelLiteral || strings.Contains(text, `"`) {
+	mayBeHarmful := escaped != text && !plainID.MatchString(text)
+	if mayBeHarmful || len(text) > maxExcelLiteral || strings.Contains(text, `"`) {
 		return escaped
 	}
 	return `="` + text + `"`

@@ -51,7 +51,8 @@ func (r *Reader) route(c *Record, f *session.Fact) uint8 {
 	}
 	side := r.SideOf(f.Version, f.Source)
 	if f.Version != "" {
-		c.versionSide, c.versionSource = side, r.Name(f.Source)
+		c.versionSide = side
+		c.versionSource = r.Name(f.Source)
 	} else if f.Source == c.versionSource {
 		side = c.versionSide
 	}

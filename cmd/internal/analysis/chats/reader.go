@@ -145,7 +145,7 @@ func (r *Reader) addEvent(f *session.Fact) {
 // recordFor returns the record that an event belongs to, and creates it if necessary.
 func (r *Reader) recordFor(f *session.Fact) *Record {
 	key := maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.Chat})
-	if c := r.latest[key]; c != nil && (f.Session == 0 || f.Session == c.End.Session || !c.IsChat()) {
+	if c := r.latest[key]; c != nil && !c.precedes(f) {
 		return c
 	}
 	c := &Record{ID: strings.Clone(f.Chat), Start: f.At, Last: f.Clock, Parts: make([]Part, 1), key: key}
@@ -164,7 +164,9 @@ func (r *Reader) recordFor(f *session.Fact) *Record {
 func (r *Reader) addActivity(c *Record, f *session.Fact) {
 	if !c.IsChat() {
 		r.open[f.Session] = c
-		c.End.Session, c.Start, c.Source = f.Session, f.At, r.Name(f.Source)
+		c.End.Session = f.Session
+		c.Start = f.At
+		c.Source = r.Name(f.Source)
 	}
 	c.Start = min(c.Start, f.At)
 	c.Last = f.Clock

@@ -55,6 +55,11 @@ func (c *Record) IsChat() bool { return c.End.Session != 0 }
 
 func (c *Record) isOpen() bool { return c.IsChat() && !c.Ended }
 
+// precedes reports whether an event with the record's chat ID belongs to a later chat.
+func (c *Record) precedes(f *session.Fact) bool {
+	return c.IsChat() && f.Session != 0 && f.Session != c.End.Session
+}
+
 func (c *Record) copyTotals() {
 	for i := range c.Parts {
 		c.Parts[i].totals = slices.Clone(c.Parts[i].totals)
