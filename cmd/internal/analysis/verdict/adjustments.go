@@ -35,7 +35,8 @@ func (c *comparer) explainAdjustments(k *kpi, t *test) {
 	now := k.plainValue(c.new)
 	limit := noticeable * k.scale.severe(t.Old)
 	weighted := math.Abs(now-t.New) > limit
-	if limit == 0 || !weighted && math.Abs(old-t.Old) <= limit {
+	adjusted := weighted || math.Abs(old-t.Old) > limit
+	if limit == 0 || !adjusted {
 		return
 	}
 	values := fmt.Sprintf("%s is %s in the baseline and %s in the release if all chats count equally", k.Name,

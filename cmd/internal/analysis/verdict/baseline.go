@@ -1,6 +1,7 @@
 package verdict
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"time"
@@ -16,6 +17,13 @@ const (
 	outlierLimit = 3   // standard deviations beyond which a day is an incident
 	groupLimit   = 2.5 // standard errors beyond which two groups of days differ
 	madToSigma   = 1.4826
+
+	minDaysForOutliers = 3
+	// Unusual days in a row become the standard. An incident can last for two days, so it takes more bad days than good days.
+	minGoodRun = 2
+	minBadRun  = 3
+	// maxWeekendGap is the difference in their shares of weekend hours from which two periods are different kinds of days.
+	maxWeekendGap = 0.3
 )
 
 // baseline holds a KPI's measurements in the earlier periods, from the newest to the oldest.
@@ -59,14 +67,17 @@ func (b baseline) prefer(match func(*measurement) bool) baseline {
 			rest = append(rest, b.days[i])
 		}
 	}
-	if len(like) > 0 && len(rest) > 0 &&
-		math.Abs(b.center(like)-b.center(rest)) > groupLimit*b.spread(like, rest)*math.Sqrt(1/float64(len(like))+1/float64(len(rest))) {
+	if len(like) == 0 || len(rest) == 0 {
+		return b
+	}
+	standardError := b.spread(like, rest) * math.Sqrt(1/float64(len(like))+1/float64(len(rest)))
+	if math.Abs(b.center(like)-b.center(rest)) > groupLimit*standardError {
 		b.days = like
 	}
 	return b
 }
 
-func sameKindOfDay(a, b *period) bool { return math.Abs(a.weekend-b.weekend) < 0.3 }
+func sameKindOfDay(a, b *period) bool { return math.Abs(a.weekend-b.weekend) < maxWeekendGap }
 
 // typical returns the days that show what the new period would have been like without the release.
 // It drops weekends or working days if they differ, the days before an earlier release or another
@@ -74,7 +85,7 @@ func sameKindOfDay(a, b *period) bool { return math.Abs(a.weekend-b.weekend) < 0
 func (b baseline) typical(now *period, previousRelease time.Time) baseline {
 	b = b.prefer(func(m *measurement) bool { return sameKindOfDay(m.period, now) })
 	b = b.prefer(func(m *measurement) bool { return !m.From.Before(previousRelease) })
-	if len(b.days) < 3 {
+	if len(b.days) < minDaysForOutliers {
 		return b
 	}
 	center := b.center(b.days)
@@ -92,8 +103,9 @@ func (b baseline) typical(now *period, previousRelease time.Time) baseline {
 	for run < len(b.days) && harm(&b.days[run]) == latest {
 		run++
 	}
-	// An incident can last for two days, so it takes three bad days to lower the standard.
-	if latest < 0 && run >= 2 || latest > 0 && run >= 3 {
+	improved := latest < 0 && run >= minGoodRun
+	declined := latest > 0 && run >= minBadRun
+	if improved || declined {
 		return baseline{b.k, b.days[:run]}
 	}
 	return baseline{b.k, slices.DeleteFunc(slices.Clone(b.days), func(m measurement) bool { return harm(&m) != 0 })}
@@ -104,14 +116,16 @@ func (b baseline) typical(now *period, previousRelease time.Time) baseline {
 func (b baseline) dailyVariance() float64 {
 	k := float64(len(b.days))
 	prior := b.k.scale.dailyVariation(b.center(b.days))
-	var weights, average, excess float64
+	var weights, sum, excess float64
 	weight := func(m *measurement) float64 { return 1 / (b.k.scale.variance(m.n) + prior*prior) }
 	for i := range b.days {
-		weights, average = weights+weight(&b.days[i]), average+weight(&b.days[i])*b.z(&b.days[i])
+		m := &b.days[i]
+		weights += weight(m)
+		sum += weight(m) * b.z(m)
 	}
 	for i := range b.days {
 		m := &b.days[i]
-		deviation := b.z(m) - average/weights
+		deviation := b.z(m) - sum/weights
 		excess += k * weight(m) / weights * (deviation*deviation - (k-1)/k*b.k.scale.variance(m.n))
 	}
 	return max((prior*prior+excess)/k, minDailyVariation*minDailyVariation*prior*prior)
@@ -144,7 +158,7 @@ func (b baseline) level(dailyVariance float64) (l level) {
 // middle returns the median day. Of two middle days, it returns the better day.
 func (b baseline) middle() baseline {
 	sorted := slices.SortedStableFunc(slices.Values(b.days), func(x, y measurement) int {
-		return int(oneIf(x.value > y.value)-oneIf(x.value < y.value)) * int(b.k.badDirection())
+		return cmp.Compare(x.value, y.value) * int(b.k.badDirection())
 	})
 	return baseline{b.k, sorted[(len(sorted)-1)/2:][:1]}
 }

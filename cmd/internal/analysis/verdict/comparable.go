@@ -14,6 +14,9 @@ const (
 	maxUnmatchedShare = 0.25
 	// A value has no counterpart if its share of the baseline is this many times smaller.
 	unmatchedFactor = 5
+	// maxLaterShare is the share of a version's chats that may start after the last chat of the other version.
+	maxLaterShare    = 0.5
+	minShiftEvidence = 4 // standard errors
 )
 
 // difference describes why the two sides are not comparable.
@@ -37,7 +40,7 @@ func (p *periods) difference() *difference {
 		return nil
 	}
 	bothRanUntil := min(p.new.lastStart(), p.baseline[0].lastStart())
-	if max(p.new.shareAfter(bothRanUntil), p.baseline[0].shareAfter(bothRanUntil)) <= 0.5 {
+	if max(p.new.shareAfter(bothRanUntil), p.baseline[0].shareAfter(bothRanUntil)) <= maxLaterShare {
 		return nil
 	}
 	return &difference{
@@ -61,7 +64,8 @@ func (p *periods) mixDiffers(d chats.Dimension) (unmatched map[string]bool, diff
 	unmatched = map[string]bool{}
 	var shiftedShare, unmatchedShare float64
 	for value, n := range counts {
-		old, now := n[0]/totals[0], n[1]/totals[1]
+		old := n[0] / totals[0]
+		now := n[1] / totals[1]
 		if now < old || !isShift(n, totals) {
 			continue
 		}
@@ -71,7 +75,8 @@ func (p *periods) mixDiffers(d chats.Dimension) (unmatched map[string]bool, diff
 			unmatchedShare += now
 		}
 	}
-	return unmatched, unmatchedShare >= maxUnmatchedShare || p.canary && shiftedShare >= maxCanaryShift
+	routedUnevenly := p.canary && shiftedShare >= maxCanaryShift
+	return unmatched, unmatchedShare >= maxUnmatchedShare || routedUnevenly
 }
 
 // countBy returns the numbers of chats in the baseline and in the new period, for each value of a dimension and in total.
@@ -93,10 +98,10 @@ func (p *periods) countBy(d chats.Dimension) (counts map[string][2]float64, tota
 	return counts, totals
 }
 
-// isShift reports whether the shares of a value on the two sides differ by more than four standard errors.
+// isShift reports whether the shares of a value on the two sides differ significantly.
 func isShift(n, totals [2]float64) bool {
 	pooled := (n[0] + n[1]) / (totals[0] + totals[1])
-	return math.Abs(n[1]/totals[1]-n[0]/totals[0]) >= 4*math.Sqrt(pooled*(1-pooled)*(1/totals[0]+1/totals[1]))
+	return math.Abs(n[1]/totals[1]-n[0]/totals[0]) >= minShiftEvidence*math.Sqrt(pooled*(1-pooled)*(1/totals[0]+1/totals[1]))
 }
 
 func (p *period) lastStart() int64 { return p.samples[len(p.samples)-1].Start }

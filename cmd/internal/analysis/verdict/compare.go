@@ -65,7 +65,8 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 		others += int(oneIf(!kpis[i+1].guard))
 	}
 	alpha := budget * otherKPIsAlpha / float64(others)
-	if result, ok := c.compareKPI(&kpis[0], budget*containmentAlpha); ok && result.users >= minUsers {
+	result, ok := c.compareKPI(&kpis[0], budget*containmentAlpha)
+	if ok && result.users >= minUsers {
 		excess := result.samplingMargin / detectableChange
 		c.ChatsNeeded = max(0, int(math.Ceil(float64(c.Comparison.New)*(excess*excess-1))))
 	}
@@ -244,7 +245,7 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 	t.undecided = isShort && harm > max(t.Tolerance, margin(b.level(0), bad, normalQuantile(alpha), 0))
 	// An erratic baseline widens the margin without limit, so also compare with its median day alone.
 	usual := b.middle().level(defaultDaily)
-	t.suspect = bad*(now.value-usual.value) >
-		max(k.scale.severe(usual.value), k.tolerance(usual.value), margin(usual, bad, normalQuantile(doubtAlpha), defaultDaily))
+	doubtMargin := margin(usual, bad, normalQuantile(doubtAlpha), defaultDaily)
+	t.suspect = bad*(now.value-usual.value) > max(k.scale.severe(usual.value), k.tolerance(usual.value), doubtMargin)
 	return t
 }

@@ -100,7 +100,8 @@ func (c *Collector) judgeBots(r *Result, p *periods, t Tolerances) {
 		old, now := bots[name].chats()
 		share := float64(old+now) / float64(r.Old+r.New)
 		b := c.comparer(bots[name], name).compare(t, (1-pooledBudget)*(share+1/float64(len(names)))/2)
-		if expected := float64(old) * float64(r.New) / float64(max(1, r.Old)); p.canary && now == 0 && expected >= minUsers/2 {
+		expected := float64(old) * float64(r.New) / float64(max(1, r.Old))
+		if p.canary && now == 0 && expected >= minUsers/2 {
 			b.Doubts = append(b.Doubts, "Only the old release has chats. If the new release is not meant for this bot, set --bot.")
 		}
 		r.Bots = append(r.Bots, BotResult{name, b})

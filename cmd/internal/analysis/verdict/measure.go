@@ -145,8 +145,12 @@ func stratify(p *periods, containment kpi, adjust bool) strata {
 // the sampling variance of the baseline grows if it is reweighted to the new period's mix.
 func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation float64) {
 	n := len(st.parent)
-	numerators, denominators := make([]float64, n), make([]float64, n) // of the baseline, including the nested strata
-	old, now := make([]float64, n), make([]float64, n)                 // denominators without the nested strata
+	// These sums cover the baseline, and include the nested strata.
+	numerators := make([]float64, n)
+	denominators := make([]float64, n)
+	// These are the denominators of each side without the nested strata.
+	old := make([]float64, n)
+	now := make([]float64, n)
 	var sum, total, totalNow float64
 	for _, period := range p.all() {
 		for i, t := range period.termsOf(k) {
@@ -192,6 +196,7 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 // findShifts returns up to three dimension values, such as a topic, whose share of the chats
 // changed significantly and by at least 10 percentage points.
 func findShifts(p *periods) []Shift {
+	const maxShifts, minShift = 3, 0.1
 	list := []Shift{}
 	for _, dimension := range []chats.Dimension{chats.Bot, chats.Channel, chats.Language, chats.Topic, chats.Segment} {
 		counts, totals := p.countBy(dimension)
@@ -200,7 +205,7 @@ func findShifts(p *periods) []Shift {
 				name = cmp.Or(name, "unknown")
 			}
 			shift := Shift{chats.DimensionValue{Dimension: dimension, Name: name}.String(), n[0] / totals[0], n[1] / totals[1]}
-			isLarge := min(totals[0], totals[1]) >= minUsers && math.Abs(shift.New-shift.Old) >= 0.1
+			isLarge := min(totals[0], totals[1]) >= minUsers && math.Abs(shift.New-shift.Old) >= minShift
 			if name != "" && isLarge && isShift(n, totals) {
 				list = append(list, shift)
 			}
@@ -209,5 +214,5 @@ func findShifts(p *periods) []Shift {
 	slices.SortFunc(list, func(a, b Shift) int {
 		return cmp.Or(cmp.Compare(math.Abs(b.New-b.Old), math.Abs(a.New-a.Old)), strings.Compare(a.Name, b.Name))
 	})
-	return list[:min(len(list), 3)]
+	return list[:min(len(list), maxShifts)]
 }

@@ -29,7 +29,9 @@ const maxRejectKeys = 1 << 20
 func (c *Collector) onReject(stored int64, e *event.Event, r *event.Reject) {
 	key := rejectKey{Class: rejections.Class{Kind: r.Kind, Reason: r.Reason}, interval: stored / looseInterval}
 	if e != nil && r.ReceiverRejected == 0 {
-		if c.Bot != "" && e.Bot != "" && e.Bot != c.Bot || c.Segment != "" && e.Segment != "" && metric.Truncate(e.Segment) != c.Segment {
+		otherBot := c.Bot != "" && e.Bot != "" && e.Bot != c.Bot
+		otherSegment := c.Segment != "" && e.Segment != "" && metric.Truncate(e.Segment) != c.Segment
+		if otherBot || otherSegment {
 			return
 		}
 		key.side = c.SideOf(e.Version, e.Source)
@@ -46,7 +48,9 @@ func (c *Collector) noteSource(f *session.Fact) {
 		return
 	}
 	isNew := c.SideOf(f.Version, f.Source) == chats.NewSide
-	if wasNew, known := c.sources[f.Source]; !known || isNew && !wasNew {
+	wasNew, known := c.sources[f.Source]
+	becameNew := isNew && !wasNew
+	if !known || becameNew {
 		c.sources[c.Name(f.Source)] = isNew
 	}
 }

@@ -46,12 +46,13 @@ func (s proportion) from(z, n float64) float64 {
 // size trusts the measured variance only if both outcomes are frequent. Otherwise it assumes that
 // each user contributes a single observation.
 func (s proportion) size(m *measurement) float64 {
+	const minOutcomes, maxGain = 5, 4
 	p := s.share(m.value)
 	width := s.high - s.low
-	if min(p, 1-p)*m.users < 5 {
+	if min(p, 1-p)*m.users < minOutcomes {
 		return m.users
 	}
-	return max(m.users, min(p*(1-p)*width*width/m.variance, 4*m.total))
+	return max(m.users, min(p*(1-p)*width*width/m.variance, maxGain*m.total))
 }
 
 // logarithmic is the scale of amounts and durations. The offset keeps zero finite.

@@ -13,6 +13,9 @@ const (
 	// maxSilentChats is how many chats the baseline may have in the time since the bot's last chat.
 	maxSilentChats = 100
 
+	volumeTolerance  = 0.25
+	weekendTolerance = 0.6 // applies if a weekend can only be compared with working days, or the reverse
+
 	volumeName = "Chats with a user message"
 )
 
@@ -30,12 +33,13 @@ func (c *comparer) compareVolume(alpha float64) {
 	}
 	k := &kpi{
 		KPI:   collectors.KPI{Name: volumeName, Unit: collectors.UnitCount, LowIsBad: true},
-		scale: frequency{}, tolerance: relative(0.25, 0),
+		scale: frequency{}, tolerance: relative(volumeTolerance, 0),
 	}
 	if !slices.ContainsFunc(c.baseline, func(p *period) bool { return sameKindOfDay(p, c.new) }) {
-		k.tolerance = relative(0.6, 0) // a weekend can only be compared with working days, or the reverse
+		k.tolerance = relative(weekendTolerance, 0)
 	}
-	start, lastChat := c.new.From, c.new.From
+	start := c.new.From
+	lastChat := start
 	for i := range c.new.samples {
 		if s := &c.new.samples[i]; s.owns {
 			lastChat = time.Unix(0, s.Start).In(c.location)
@@ -45,9 +49,11 @@ func (c *comparer) compareVolume(alpha float64) {
 	active := baseline{k: k}
 	silence := baseline{k: k}
 	for _, p := range c.baseline {
-		all.days, silence.days = append(all.days, count(p, start)), append(silence.days, count(p, lastChat))
+		day := count(p, start)
+		all.days = append(all.days, day)
+		silence.days = append(silence.days, count(p, lastChat))
 		if !p.blank {
-			active.days = append(active.days, all.days[len(all.days)-1])
+			active.days = append(active.days, day)
 		}
 	}
 	if len(active.days) == 0 || !c.new.To.After(c.new.From) {
@@ -62,7 +68,8 @@ func (c *comparer) compareVolume(alpha float64) {
 		return
 	}
 	c.record(k, &t)
-	if usual := silence.typical(c.new, c.previousRelease).middle().days[0].value; t.Assessment != Worse && usual > maxSilentChats {
+	usual := silence.typical(c.new, c.previousRelease).middle().days[0].value
+	if t.Assessment != Worse && usual > maxSilentChats {
 		c.doubt(k.Name, "No chat has started since %s, although these hours usually have %.0f chats.",
 			lastChat.UTC().Format(time.RFC3339), usual)
 	}
