@@ -54,14 +54,15 @@ func classify(now, before, allNow, allBefore tally) (Status, float64) {
 	if before.all < minCases { // A new group has no rate of its own to compare with.
 		before = allBefore
 	}
-	if now.bad > now.all*before.rate() && now.odds() > minOddsRatio*before.odds() && now.all >= minBad &&
-		differenceScore(now, before) >= minGroupScore {
+	rose := now.bad > now.all*before.rate() && now.odds() > minOddsRatio*before.odds()
+	if rose && now.all >= minBad && differenceScore(now, before) >= minGroupScore {
 		return Affected, 0
 	}
 	// A fault can multiply the odds of failure, or make a fixed share of the successes fail. Expect the smaller of the two effects.
 	scaled := before.odds() * allNow.odds() / allBefore.odds()
 	expected := min(scaled/(1+scaled), 1-(1-before.rate())*(1-allNow.rate())/(1-allBefore.rate()))
-	if score := differenceScore(now, tally{before.all, expected * before.all}); now.bad < expected*now.all && score >= minGroupScore {
+	score := differenceScore(now, tally{before.all, expected * before.all})
+	if now.bad < expected*now.all && score >= minGroupScore {
 		return Unaffected, score
 	}
 	return Unclear, 0
@@ -123,8 +124,13 @@ func (s *sample) breakdowns(from int) (list []Breakdown) {
 				b.Groups = append(b.Groups, g)
 			}
 		}
-		if len(b.Groups) < 2 || dimension > chats.Channel && (b.Count(Affected) == 0 || !s.addsContrast(unaffected, listed, from)) {
+		if len(b.Groups) < 2 {
 			continue
+		}
+		if dimension > chats.Channel {
+			if b.Count(Affected) == 0 || !s.addsContrast(unaffected, listed, from) {
+				continue
+			}
 		}
 		slices.SortStableFunc(b.Groups, func(a, b Group) int {
 			return cmp.Or(slices.Index(order, a.Status)-slices.Index(order, b.Status), b.Now.All-a.Now.All)

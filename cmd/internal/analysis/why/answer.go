@@ -98,7 +98,9 @@ type Cause struct {
 // rise in failures.
 func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 	s := newSample(cases, c.Values)
-	s.calls, s.ownPastOnly, s.zone = c.question.calls, c.looksForSegment(), c.zone
+	s.calls = c.question.calls
+	s.ownPastOnly = c.looksForSegment()
+	s.zone = c.zone
 	if len(c.Periods) > 1 {
 		s.recent = c.Periods[len(c.Periods)-1].From.UnixNano()
 	}
@@ -140,7 +142,8 @@ func (s *sample) compare(from, until time.Time) Answer {
 		a.Causes = append(a.Causes, cause)
 	}
 	a.Rest = s.rest(f.causes, at)
-	if f.causes[0].factors == nil || a.Rest != nil && a.Rest.Status == Affected {
+	restIsAffected := a.Rest != nil && a.Rest.Status == Affected
+	if f.causes[0].factors == nil || restIsAffected {
 		a.Breakdowns = s.breakdowns(at)
 	}
 	if from.IsZero() {

@@ -42,7 +42,8 @@ func (s *sources) observe(r *chats.Reader, chat *chats.Record) (ids [2]uint32) {
 		case first == 0:
 			s.first[role] = ids[i]
 		case first != ids[i]:
-			s.hasAlternative[first], s.hasAlternative[ids[i]] = true, true
+			s.hasAlternative[first] = true
+			s.hasAlternative[ids[i]] = true
 		}
 	}
 	return ids

@@ -111,7 +111,8 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 			c.Missing = ""
 		}
 		if c.Selects(from.segment) {
-			in.origin, in.factorSet = from, c.internFactors(factors)
+			in.origin = from
+			in.factorSet = c.internFactors(factors)
 			c.judged = append(c.judged, in)
 		}
 	}
@@ -235,9 +236,7 @@ func (c *Cases) factorsOf(chat *chats.Record, in *chats.Case) []uint32 {
 	turn := in.Turn
 	list := make([]uint32, 0, 12)
 	for _, n := range ids {
-		a := c.Values[n].Dimension
-		named := n == turn.Topic || n == turn.Agent || a == chats.Topic && turn.Topic == 0 || a == chats.Agent && turn.Agent == 0
-		if a <= chats.Segment || named {
+		if appliesToTurn(turn, n, c.Values[n].Dimension) {
 			list = append(list, n)
 		}
 	}
@@ -245,4 +244,17 @@ func (c *Cases) factorsOf(chat *chats.Record, in *chats.Case) []uint32 {
 		return append(list, slices.DeleteFunc(slices.Clone(in.Called[:]), func(id uint32) bool { return id == 0 })...)
 	}
 	return append(list, turn.Values...)
+}
+
+// appliesToTurn reports whether an attribute of a chat describes one of its turns. A turn that has no topic or agent yet gets all
+// topics or agents of the chat.
+func appliesToTurn(turn *chats.Turn, id uint32, d chats.Dimension) bool {
+	switch d {
+	case chats.Topic:
+		return turn.Topic == 0 || turn.Topic == id
+	case chats.Agent:
+		return turn.Agent == 0 || turn.Agent == id
+	default:
+		return d <= chats.Segment
+	}
 }

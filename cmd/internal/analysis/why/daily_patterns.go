@@ -52,7 +52,10 @@ type hourComparison struct {
 }
 
 func (h hourComparison) isUsual() bool {
-	return h.explained >= mostlyUsual || h.cycle == day && h.explained >= partlyUsual && h.excess < minUnusualScore
+	if h.explained >= mostlyUsual {
+		return true
+	}
+	return h.cycle == day && h.explained >= partlyUsual && h.excess < minUnusualScore
 }
 
 func (s *sample) timeOf(i int) time.Time { return time.Unix(0, s.cases[i].at).In(s.zone) }
@@ -97,7 +100,8 @@ func (s *sample) compareHours(c candidate, from, to, history, cycle int, keep fu
 	most := float64(slices.Max(occurrences))
 	for i := range max(to, history) {
 		in := &s.cases[i]
-		if i >= history && i < from || !keep(in) {
+		inGap := i >= history && i < from
+		if inGap || !keep(in) {
 			continue
 		}
 		one := s.tallyOf(i)

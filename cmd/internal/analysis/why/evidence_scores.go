@@ -31,7 +31,8 @@ func excessScore(factor float64, now, before, allNow, allBefore tally) float64 {
 	own := min(1, usual/now.all)
 	p := own*before.rate() + (1-own)*rest.rate()
 	variance := own*own*before.rate()*(1-before.rate())/(before.all+1) + (1-own)*(1-own)*rest.rate()*(1-rest.rate())/(rest.all+1)
-	n, q := p*(1-p)/variance, now.bad/now.all
+	n := p * (1 - p) / variance // the size of a sample that would estimate p equally well
+	q := now.bad / now.all
 	if q*(1-p) <= factor*p*(1-q) {
 		return 0
 	}

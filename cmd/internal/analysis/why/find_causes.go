@@ -83,7 +83,7 @@ func (s *sample) addCauses(f *finding, first candidate, from int) {
 // if a daily pattern explains it, because a service desk that closes every night does not explain a day without human agents.
 func (s *sample) isUnprecedented(c candidate, from int, keep func(*judgedCase) bool) bool {
 	length := s.cases[len(s.cases)-1].at - s.cases[from].at + 1
-	spans := map[int64][2]tally{}
+	spans := map[int64]struct{ matching, all tally }{}
 	var before, allBefore tally
 	for i := range from {
 		in := &s.cases[i]
@@ -92,15 +92,16 @@ func (s *sample) isUnprecedented(c candidate, from int, keep func(*judgedCase) b
 		}
 		span := (s.cases[from].at - in.at) / length
 		t := spans[span]
-		t[1], allBefore = t[1].plus(s.tallyOf(i)), allBefore.plus(s.tallyOf(i))
+		t.all = t.all.plus(s.tallyOf(i))
+		allBefore = allBefore.plus(s.tallyOf(i))
 		if c.matches(in) {
-			t[0] = t[0].plus(s.tallyOf(i))
+			t.matching = t.matching.plus(s.tallyOf(i))
 			before = before.plus(s.tallyOf(i))
 		}
 		spans[span] = t
 	}
 	for span, t := range spans {
-		if excessScore(minOddsRatio, t[0], before.minus(t[0]), t[1], allBefore.minus(t[1])) < c.score {
+		if excessScore(minOddsRatio, t.matching, before.minus(t.matching), t.all, allBefore.minus(t.all)) < c.score {
 			continue
 		}
 		end := s.cases[from].at - span*length + 1

@@ -49,7 +49,9 @@ func (s *sample) candidateOnset(c candidate, from int) int {
 		was = was.plus(bad(i))
 	}
 	logLikelihood := func(t tally) float64 { return t.all * divergence(t.rate(), 0.5) }
-	best, at, earliest := 0.0, len(s.cases), s.earliestOnset(len(s.cases)/4)
+	best := 0.0
+	at := len(s.cases)
+	earliest := s.earliestOnset(len(s.cases) / 4)
 	for i := len(s.cases) - 1; i > 0; i-- {
 		one := bad(i)
 		was = was.minus(one)
@@ -83,13 +85,15 @@ func (s *sample) changePoint() int {
 	}
 	best := 0.0
 	at := len(s.cases)
-	next := 16.0
-	for i, earliest := len(s.cases)-1, s.earliestOnset(len(s.cases)/2); i >= earliest; i-- {
+	const firstSize, growth = 16.0, 1.03 // of the numbers of latest cases that are tried
+	next := firstSize
+	earliest := s.earliestOnset(len(s.cases) / 2)
+	for i := len(s.cases) - 1; i >= earliest; i-- {
 		count(i, now, &allNow)
 		if allNow.all < next {
 			continue
 		}
-		next = allNow.all * 1.03
+		next = allNow.all * growth
 		allWas := allBefore.minus(allNow)
 		all := newTotals(allNow, allWas)
 		if score := all.score(); score > best {

@@ -7,13 +7,18 @@ import "time"
 // look normal.
 func (c *Cases) compareAcrossGaps(cases []judgedCase, from, until time.Time) Answer {
 	best := c.compare(cases, from, until)
-	if !from.IsZero() || best.Causes != nil && !best.MayBeOlder {
+	foundOnset := best.Causes != nil && !best.MayBeOlder
+	if !from.IsZero() || foundOnset {
 		return best
 	}
 	// The split between healthy and affected periods gives the largest rise.
 	rise := func(a *Answer) float64 { return a.Now.Percent() - a.Before.Percent() }
 	for i := len(c.Periods) - 2; i > 0; i-- {
-		if a := c.compare(cases, c.Periods[i].From, until); a.Causes != nil && (best.Causes == nil || rise(&a) > rise(&best)) {
+		a := c.compare(cases, c.Periods[i].From, until)
+		if a.Causes == nil {
+			continue
+		}
+		if best.Causes == nil || rise(&a) > rise(&best) {
 			best = a
 			best.MayBeOlder = true
 		}

@@ -30,6 +30,11 @@ const (
 	// attribute that reached this rate before the problem began is not named as a cause. An example
 	// is an agent whose only job is to open tickets for human agents.
 	inherentRate = 0.95
+
+	errorPreference = 0.8 // share of the best score from which an error is named instead
+	maxPaired       = 8   // number of the best attributes that are combined with a second attribute
+	onsetsTried     = 20  // number of independent start times that falsePositiveRate allows for
+	maxAttributes   = 3   // of one cause
 )
 
 // candidate is a possible cause with its excessScore. Its factors are attribute IDs, and it matches
@@ -58,8 +63,9 @@ func matchesAny(list []candidate, in *judgedCase) bool {
 //   - It nearly always failed before too (see inherentRate), and is not itself an error.
 func (s *sample) canBeCause(n int, now, before, allNow, allBefore tally) bool {
 	const nearly = 0.98
-	return now.all >= minCases && (now.all < nearly*allNow.all || before.all < nearly*allBefore.all) &&
-		(before.all < minBad || before.bad < inherentRate*before.all || s.values[n].Error != "")
+	isEverywhere := now.all >= nearly*allNow.all && before.all >= nearly*allBefore.all
+	failsByDesign := before.all >= minBad && before.bad >= inherentRate*before.all && s.values[n].Error == ""
+	return now.all >= minCases && !isEverywhere && !failsByDesign
 }
 
 // totals counts all traffic since and before the onset.
@@ -135,13 +141,13 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 		for _, c := range singles {
 			// Prefer "tool crm: timeout" to "tool crm" if it scores nearly as high, because the
 			// error is more informative.
-			if s.values[c.factors[0]].Error != "" && c.score > best.score*0.8 {
+			if s.values[c.factors[0]].Error != "" && c.score > best.score*errorPreference {
 				best = c
 				break
 			}
 		}
 	}
-	for _, c := range singles[:min(len(singles), 8)] {
+	for _, c := range singles[:min(len(singles), maxPaired)] {
 		first := int(c.factors[0])
 		pair, both := s.countPairs(from, len(s.cases), keep, c)
 		pairBefore, bothBefore := s.countPairs(0, from, keep, c)
@@ -163,7 +169,7 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	if best.factors == nil {
 		tried = 1
 	}
-	if math.Erfc(math.Sqrt(best.score))/2*float64(tried)*20 > falsePositiveRate {
+	if math.Erfc(math.Sqrt(best.score))/2*float64(tried)*onsetsTried > falsePositiveRate {
 		return candidate{}
 	}
 	best.factors = s.addEquivalents(best.factors, now, before, allNow)
@@ -176,13 +182,15 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 // share. It returns at most three attributes.
 func (s *sample) addEquivalents(factors []uint32, now, before []tally, allNow tally) []uint32 {
 	list := slices.Clone(factors)
-	for i, t := range s.values {
+	for i, v := range s.values {
 		n := uint32(i)
-		if len(factors) == 1 && n != factors[0] && now[n] == now[factors[0]] && before[n] == before[factors[0]] ||
-			factors == nil && s.calls && t.Dimension >= chats.Provider && t.Dimension <= chats.Tool && now[n] == allNow {
+		hasSameCounts := len(factors) == 1 && n != factors[0] && now[n] == now[factors[0]] && before[n] == before[factors[0]]
+		isCalled := s.calls && v.Dimension >= chats.Provider && v.Dimension <= chats.Tool
+		explainsAllCalls := factors == nil && isCalled && now[n] == allNow
+		if hasSameCounts || explainsAllCalls {
 			list = append(list, n)
 		}
 	}
 	slices.SortFunc(list, func(a, b uint32) int { return cmp.Compare(s.values[b].Dimension, s.values[a].Dimension) }) // most specific first
-	return list[:min(len(list), 3)]
+	return list[:min(len(list), maxAttributes)]
 }

@@ -68,9 +68,11 @@ func (l *rejectionLog) read(set *collectors.Set, at int64) rejectionPoint {
 // rise returns the most significant rise in rejected events that lasted until the given time, or nil if there is none. It looks for its
 // own onset, because rejected events can hide a problem completely.
 func (l *rejectionLog) rise(set *collectors.Set, until time.Time) (found *Rejections) {
-	points, total := l.points, l.read(set, 0)
+	points := l.points
+	total := l.read(set, 0)
 	for len(points) > 0 && points[len(points)-1].at > until.UnixNano() {
-		points, total = points[:len(points)-1], points[len(points)-1]
+		total = points[len(points)-1]
+		points = points[:len(points)-1]
 	}
 	best := 0.0
 	for _, p := range points {

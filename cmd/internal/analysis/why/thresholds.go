@@ -36,7 +36,8 @@ func (q *Question) criteria(baseline []float32) []criterion {
 	case q.fixed != nil:
 		return q.fixed
 	case m.Unit == collectors.UnitRatio && m.NoDirection:
-		occurred.predicate, missing.predicate = "had "+q.predicate, "did not have "+q.predicate
+		occurred.predicate = "had " + q.predicate
+		missing.predicate = "did not have " + q.predicate
 		return []criterion{missing, occurred}
 	case m.Unit == collectors.UnitRatio && m.LowIsBad:
 		return []criterion{missing}
