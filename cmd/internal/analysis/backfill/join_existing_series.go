@@ -161,11 +161,12 @@ func (r *familyReader) computeJoin(series int, times []int64, next continuation,
 	value := next.values[len(next.values)-1]
 	begin = len(times)
 	risen := false
-	err = r.eachRun(series, func(from, upcoming int, words []uint64) error {
+	err = r.eachRun(series, func(from, _ int, words []uint64) error {
 		begin = min(begin, from)
 		if v := math.Float64frombits(words[r.parts-1]); v > 0 && !risen {
 			risen = true
-			if !j.gauge && (from == first || from == first-1) && 0 < value && value <= v {
+			risesAtStart := from == first || from == first-1
+			if !j.gauge && risesAtStart && 0 < value && value <= v {
 				j.zerosEnd = times[from]
 			}
 		}
@@ -191,8 +192,11 @@ func (r *familyReader) computeJoin(series int, times []int64, next continuation,
 		// Shift a cumulative value if the value in Prometheus is not between the backfilled values
 		// before and after the join. A value that Prometheus lacks is NaN, so both comparisons are
 		// false.
-		if isFirstEvent || cumulative && (v < min(current, upcoming) || v > max(current, upcoming)) {
-			offsets[p], j.offsets = current-v, offsets
+		disagrees := v < min(current, upcoming) || v > max(current, upcoming)
+		wouldJump := cumulative && disagrees
+		if isFirstEvent || wouldJump {
+			offsets[p] = current - v
+			j.offsets = offsets
 		}
 	}
 	return j, begin, nil

@@ -57,7 +57,8 @@ func (h *History) Reconcile(ctx context.Context, dir string, target []Label, unt
 	h.Samples = 0
 	h.Series = 0
 	for i := range h.families {
-		fam, reader := &h.families[i], h.newFamilyReader(i)
+		fam := &h.families[i]
+		reader := h.newFamilyReader(i)
 		fam.joins = make([]join, len(fam.labels))
 		matchers := TargetLabelsOf(fam.Def, target)
 		first, err := db.firstSamples(ctx, fam.Def, matchers, after)
@@ -81,7 +82,10 @@ func (h *History) Reconcile(ctx context.Context, dir string, target []Label, unt
 			if j.zerosEnd-times[0] > tolerance {
 				j = join{end: j.zerosEnd}
 			}
-			more = more || j.end > limit && (!onlyMissing || next.at < math.MaxInt64)
+			expectsSamples := !onlyMissing || next.at < math.MaxInt64
+			if j.end > limit && expectsSamples {
+				more = true
+			}
 			j.end = min(j.end, limit)
 			if end, _ := slices.BinarySearch(times, j.end); end > begin {
 				h.Samples += (end - begin) * fam.parts

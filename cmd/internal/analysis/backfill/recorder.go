@@ -66,31 +66,31 @@ const segmentBytes = 32 << 20
 // a multiple of it. The history is kept in a temporary file in dir, or in the system's temporary
 // directory if dir is empty. The returned context is canceled if that file cannot be written, so
 // that the caller can stop applying messages.
-func Record(ctx context.Context, set *collectors.Set, r Range, align time.Duration, dir string) (*Recorder, context.Context) {
-	c := &Recorder{
-		set: set, step: int64(r.Step), onGap: r.OnGap, from: math.MinInt64, until: math.MaxInt64, align: int64(align),
-		history: newHistory(dir, r.Step),
+func Record(ctx context.Context, set *collectors.Set, steps Range, align time.Duration, dir string) (*Recorder, context.Context) {
+	r := &Recorder{
+		set: set, step: int64(steps.Step), onGap: steps.OnGap, from: math.MinInt64, until: math.MaxInt64, align: int64(align),
+		history: newHistory(dir, steps.Step),
 	}
-	if !r.From.IsZero() {
-		c.from = r.From.UnixNano()
+	if !steps.From.IsZero() {
+		r.from = steps.From.UnixNano()
 	}
-	if !r.Until.IsZero() {
-		c.until = r.Until.UnixNano()
+	if !steps.Until.IsZero() {
+		r.until = steps.Until.UnixNano()
 	}
-	c.last = c.until
-	if r.RecordPastUntil {
-		c.last = math.MaxInt64
+	r.last = r.until
+	if steps.RecordPastUntil {
+		r.last = math.MaxInt64
 	}
 	for _, f := range slices.Concat(set.Families(), processMetrics(set)) {
-		if r.Filter == nil || r.Filter(f.Def()) {
-			c.families = append(c.families, &recordedFamily{family: f, parts: f.Def().Samples()})
+		if steps.Filter == nil || steps.Filter(f.Def()) {
+			r.families = append(r.families, &recordedFamily{family: f, parts: f.Def().Samples()})
 		}
 	}
-	c.segment = newSegment(c.families, r.Step)
-	ctx, c.stop = context.WithCancelCause(ctx)
+	r.segment = newSegment(r.families, steps.Step)
+	ctx, r.stop = context.WithCancelCause(ctx)
 	set.KeepRetiredSeries() // the history identifies a series by its index
-	set.OnClock(c.beforeAdvance)
-	return c, ctx
+	set.OnClock(r.beforeAdvance)
+	return r, ctx
 }
 
 const (
@@ -104,54 +104,56 @@ const (
 
 // beforeAdvance records the pending steps before stream time moves past them. Recording starts one
 // step before the first message, so that counters start at zero.
-func (c *Recorder) beforeAdvance(clock int64) {
-	last := ceil(clock, c.step) - c.step
-	if gap := min(last, c.until) - c.next; c.next != 0 && c.from == math.MinInt64 && gap >= int64(month) && gap > c.next-c.first {
-		if c.onGap != nil {
-			c.onGap(time.Unix(0, c.first), time.Unix(0, clock))
+func (r *Recorder) beforeAdvance(clock int64) {
+	last := ceil(clock, r.step) - r.step
+	gap := min(last, r.until) - r.next
+	isLongGap := gap >= int64(month) && gap > r.next-r.first
+	if r.next != 0 && r.from == math.MinInt64 && isLongGap {
+		if r.onGap != nil {
+			r.onGap(time.Unix(0, r.first), time.Unix(0, clock))
 		}
-		if c.advances > maxStrayAdvances {
-			c.record(c.next, true)
-			c.flush()
+		if r.advances > maxStrayAdvances {
+			r.record(r.next, true)
+			r.flush()
 		} else {
-			c.segment.Steps = 0
+			r.segment.Steps = 0
 		}
-		c.next = 0
+		r.next = 0
 	}
-	if c.next == 0 {
-		c.next = max(last, ceil(c.from, c.step))
-		c.first = clock
-		c.advances = 0
+	if r.next == 0 {
+		r.next = max(last, ceil(r.from, r.step))
+		r.first = clock
+		r.advances = 0
 	}
-	c.advances++
-	c.recordUntil(clock)
+	r.advances++
+	r.recordUntil(clock)
 }
 
-func (c *Recorder) recordUntil(clock int64) {
-	for hasNewMessages := true; c.next < clock && c.next <= c.last; c.next += c.step {
-		c.record(c.next, hasNewMessages)
+func (r *Recorder) recordUntil(clock int64) {
+	for hasNewMessages := true; r.next < clock && r.next <= r.last; r.next += r.step {
+		r.record(r.next, hasNewMessages)
 		hasNewMessages = false
 	}
 }
 
 // History records the remaining steps up to end and returns the history. If end is zero, the last
 // step is the first one that includes all messages.
-func (c *Recorder) History(end time.Time) (*History, error) {
-	last := ceil(c.set.Clock(), c.step)
+func (r *Recorder) History(end time.Time) (*History, error) {
+	last := ceil(r.set.Clock(), r.step)
 	if !end.IsZero() {
 		last = end.UnixNano()
 	}
-	if c.next != 0 {
-		c.recordUntil(last + 1)
+	if r.next != 0 {
+		r.recordUntil(last + 1)
 	}
-	c.flush()
-	return c.history, errors.Join(c.err, c.history.writer.Flush())
+	r.flush()
+	return r.history, errors.Join(r.err, r.history.writer.Flush())
 }
 
 // Close cancels the context returned by Record and deletes the history's temporary file.
-func (c *Recorder) Close() {
-	c.stop(nil)
-	_ = c.history.file.Close()
+func (r *Recorder) Close() {
+	r.stop(nil)
+	_ = r.history.file.Close()
 }
 
 // ceil rounds t up to a multiple of step.
@@ -168,29 +170,29 @@ func ceil(t, step int64) int64 {
 
 // record records the values that changed since the previous step. If hasNewMessages is false, only
 // gauges can have changed.
-func (c *Recorder) record(at int64, hasNewMessages bool) {
-	c.addNewSeries()
-	if c.segment.Steps > 0 && (c.segment.bytes() > segmentBytes || c.align > 0 && at/c.align != c.segment.First*1e9/c.align) {
-		c.flush()
+func (r *Recorder) record(at int64, hasNewMessages bool) {
+	r.addNewSeries()
+	if r.segment.Steps > 0 && r.needsNewSegment(at) {
+		r.flush()
 	}
-	if c.segment.Steps == 0 {
-		c.segment.reset(at)
-		for _, fam := range c.families {
+	if r.segment.Steps == 0 {
+		r.segment.reset(at)
+		for _, fam := range r.families {
 			fam.last = fam.last[:0]
 		}
 		hasNewMessages = true
 	}
-	step := uint32(c.segment.Steps)
-	c.segment.Steps++
-	for i, fam := range c.families {
+	step := uint32(r.segment.Steps)
+	r.segment.Steps++
+	for i, fam := range r.families {
 		if !hasNewMessages && fam.family.Def().Type != metric.TypeGauge {
 			continue
 		}
-		out := &c.segment.Families[i]
+		out := &r.segment.Families[i]
 		switch f := fam.family.(type) {
 		case metric.Scalars:
-			c.values = f.Read(c.values[:0], at)
-			for i, v := range c.values {
+			r.values = f.Read(r.values[:0], at)
+			for i, v := range r.values {
 				if bits := math.Float64bits(v); fam.update(i, bits) {
 					out.add(step, uint32(i), bits)
 				}
@@ -198,42 +200,51 @@ func (c *Recorder) record(at int64, hasNewMessages bool) {
 		case metric.Histograms:
 			for i := range f.Len() {
 				if fam.update(i, f.Count(i)) {
-					f.Read(i, &c.hist)
-					out.addHistogram(step, uint32(i), &c.hist)
+					f.Read(i, &r.hist)
+					out.addHistogram(step, uint32(i), &r.hist)
 				}
 			}
 		}
 	}
 }
 
+// needsNewSegment reports whether the segment is full, or must not extend to the given time.
+func (r *Recorder) needsNewSegment(at int64) bool {
+	if r.segment.bytes() > segmentBytes {
+		return true
+	}
+	return r.align > 0 && at/r.align != r.segment.First*1e9/r.align
+}
+
 // addNewSeries registers the series that appeared since the previous step. A series that counts up
 // from zero gets a zero at the previous step, because increase() would otherwise miss its first
 // value.
-func (c *Recorder) addNewSeries() {
-	for i, fam := range c.families {
+func (r *Recorder) addNewSeries() {
+	for i, fam := range r.families {
 		for k := len(fam.labels); k < fam.family.Len(); k++ {
 			fam.labels = append(fam.labels, fam.family.Labels(nil, k))
-			if c.segment.Steps > 0 && fam.family.Start(k) != 0 {
-				c.segment.Families[i].addZero(uint32(c.segment.Steps-1), uint32(k))
+			if r.segment.Steps > 0 && fam.family.Start(k) != 0 {
+				r.segment.Families[i].addZero(uint32(r.segment.Steps-1), uint32(k))
 				fam.last = append(fam.last, 0)
 			}
 		}
 	}
 }
 
-func (c *Recorder) flush() {
-	if c.segment.Steps > 0 && c.err == nil {
-		for i, fam := range c.families {
+func (r *Recorder) flush() {
+	if r.segment.Steps > 0 && r.err == nil {
+		for i, fam := range r.families {
 			// Leave out gauge series that appeared after the segment's last step, because they have
 			// no value in it.
-			c.segment.Families[i].labels = fam.labels[:len(fam.last)]
+			r.segment.Families[i].labels = fam.labels[:len(fam.last)]
 		}
-		c.segment.sort()
-		if c.err = c.history.appendSegment(c.segment); c.err != nil {
-			c.stop(c.err)
+		r.segment.sort()
+		r.err = r.history.appendSegment(r.segment)
+		if r.err != nil {
+			r.stop(r.err)
 		}
 	}
-	c.segment.Steps = 0
+	r.segment.Steps = 0
 }
 
 // update stores the value of series i and reports whether the series is new or has changed.

@@ -187,7 +187,8 @@ func (r *request) add(s *Segment, fam *Family, series int, target []Label, nativ
 		for c, end := range s.runs(changes) {
 			for step := int(c.step); step < end; step++ {
 				sample := &samples[step]
-				sample.Value, sample.Timestamp = fam.value(c, k), s.time(step)
+				sample.Value = fam.value(c, k)
+				sample.Timestamp = s.time(step)
 				out.Samples = append(out.Samples, sample)
 			}
 		}

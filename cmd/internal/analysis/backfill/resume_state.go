@@ -22,36 +22,36 @@ type ResumeState struct {
 // OpenResumeState reads the state at path, or returns an empty state if the file does not exist. It
 // fails if the file belongs to a different target.
 func OpenResumeState(path, target string) (*ResumeState, error) {
-	m := &ResumeState{path: path, Target: target}
+	s := &ResumeState{path: path, Target: target}
 	text, err := os.ReadFile(path)
 	if errors.Is(err, os.ErrNotExist) {
-		return m, nil
+		return s, nil
 	}
 	if err != nil {
 		return nil, err
 	}
-	if err := json.Unmarshal(text, m); err != nil {
+	if err := json.Unmarshal(text, s); err != nil {
 		return nil, fmt.Errorf("parse %s as a backfill resume file: %w", path, err)
 	}
-	if m.Target != target {
-		return nil, fmt.Errorf("%s was written by a backfill with different settings (%s); delete the file to start over", path, m.Target)
+	if s.Target != target {
+		return nil, fmt.Errorf("%s was written by a backfill with different settings (%s); delete the file to start over", path, s.Target)
 	}
-	return m, nil
+	return s, nil
 }
 
 // Set records that all steps up to until have been written. It replaces the file atomically.
-func (m *ResumeState) Set(until time.Time) error {
-	m.Until = until
-	text, err := json.Marshal(m)
+func (s *ResumeState) Set(until time.Time) error {
+	s.Until = until
+	text, err := json.Marshal(s)
 	if err != nil {
 		return err
 	}
-	err = outputfile.Write(m.path, func(file *os.File) error {
+	err = outputfile.Write(s.path, func(file *os.File) error {
 		_, err := file.Write(append(text, '\n'))
 		return errors.Join(err, file.Sync())
 	})
 	if err != nil {
-		return fmt.Errorf("--resume-file=%s: %w", m.path, err)
+		return fmt.Errorf("--resume-file=%s: %w", s.path, err)
 	}
 	return nil
 }

@@ -241,7 +241,8 @@ func (b *BlockWriter) buildRows(h *History) {
 			}
 			// Skip the native histogram if the series' values must be shifted to match the samples
 			// in Prometheus, because only classic histograms can be shifted.
-			if b.native && fam.Def.Type == metric.TypeHistogram && (len(fam.joins) == 0 || fam.joins[k].offsets == nil) {
+			isShifted := len(fam.joins) > 0 && fam.joins[k].offsets != nil
+			if b.native && fam.Def.Type == metric.TypeHistogram && !isShifted {
 				b.rows = append(b.rows, row{part{name: fam.Def.Name}.labels(common), i, k, nativePart})
 			}
 		}
@@ -256,7 +257,10 @@ func (b *BlockWriter) rowsIn(s *Segment) (rows []row, symbols []string) {
 	for _, r := range b.rows {
 		if fam := &s.Families[r.family]; r.series < len(fam.labels) && len(fam.changesOf(r.series)) > 0 {
 			rows = append(rows, r)
-			r.labels.Range(func(l labels.Label) { symbolSet[l.Name], symbolSet[l.Value] = true, true })
+			r.labels.Range(func(l labels.Label) {
+				symbolSet[l.Name] = true
+				symbolSet[l.Value] = true
+			})
 		}
 	}
 	return rows, slices.Sorted(maps.Keys(symbolSet))

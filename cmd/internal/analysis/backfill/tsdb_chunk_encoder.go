@@ -53,12 +53,14 @@ func (e *chunkEncoder) encode(r row) ([]chunks.Meta, error) {
 		for len(changes) > 1 && int(changes[1].step) <= from {
 			changes = changes[1:]
 		}
+		isFull := from%samplesPerChunk == 0 && end == chunkEnd
+		isConstant := len(changes) == 1 || int(changes[1].step) >= end
 		var chunk chunkenc.Chunk
 		var err error
 		switch {
 		case r.part == nativePart:
 			chunk, prev, err = e.histogramChunk(fam, changes, prev, from, end)
-		case from%samplesPerChunk == 0 && end == chunkEnd && (len(changes) == 1 || int(changes[1].step) >= end):
+		case isFull && isConstant:
 			chunk, err = e.constantChunk(fam.value(changes[0], r.part), from)
 		default:
 			chunk, err = e.floatChunk(fam, changes, r.part, from, end)
