@@ -65,8 +65,8 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 		others += int(oneIf(!kpis[i+1].guard))
 	}
 	alpha := budget * otherKPIsAlpha / float64(others)
-	result, ok := c.compareKPI(&kpis[0], budget*containmentAlpha)
-	if ok && result.users >= minUsers {
+	result := c.compareKPI(&kpis[0], budget*containmentAlpha)
+	if result.users >= minUsers {
 		excess := result.samplingMargin / detectableChange
 		c.ChatsNeeded = max(0, int(math.Ceil(float64(c.Comparison.New)*(excess*excess-1))))
 	}
@@ -98,8 +98,8 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	return c.Comparison
 }
 
-// compareKPI compares a KPI and records the outcome. It returns false if the KPI is not measured.
-func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
+// compareKPI compares a KPI and records the outcome. It returns a zero test if the KPI is not measured.
+func (c *comparer) compareKPI(k *kpi, alpha float64) test {
 	var predictions []float64
 	var inflation float64
 	if len(c.strata.parent) > 1 {
@@ -110,7 +110,7 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
 		if !k.guard {
 			c.NotMeasured = append(c.NotMeasured, k.Name)
 		}
-		return t, false
+		return t
 	}
 	// The mix can explain a difference, but the release may have changed the mix, for example by
 	// assigning other topics. Only the mix of bots is beyond its reach.
@@ -136,7 +136,7 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) (test, bool) {
 	if !k.guard {
 		c.explainAdjustments(k, &t)
 	}
-	return t, true
+	return t
 }
 
 // isWorseForSameTraffic reports whether a KPI is also worse in the chats that have a counterpart on the other side.
