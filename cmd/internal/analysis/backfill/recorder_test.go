@@ -162,3 +162,7 @@ func TestRangeIncludesBothOfItsEnds(t *testing.T) {
 		})
 	}
 }
+
+func TestHistoryWithoutMessagesHasNoSteps(t *testing.T) {
+	require.Zero(t, scenarioHistory(t, "", time.Minute, 0).Steps)
+}

@@ -164,3 +164,36 @@ func TestRemoteWriteNeedsAURLWithAHost(t *testing.T) {
 		require.EqualError(t, err, `expected a URL such as http://prometheus:9090/api/v1/write, but got "`+url+`"`)
 	}
 }
+
+func TestLargeSegmentIsSentInSeveralRequests(t *testing.T) {
+	h := scenarioHistory(t, `00:00:00 shop web - custom "event":"a"
+		00:00:00 shop web - custom "event":"b"
+		00:00:00 shop web - custom "event":"c"
+		02:46:38`, time.Second, 0, collectors.CustomEvents.Name) // 10,000 steps
+	sizes := make(requestSizes, h.Series+1)
+	server := httptest.NewServer(remote.NewWriteHandler(sizes, remote.MessageTypes{remote.WriteV2MessageType}))
+	defer server.Close()
+	to, err := NewRemoteWrite(RemoteOptions{URL: server.URL, Client: server.Client(), Log: slog.New(slog.DiscardHandler)})
+	require.NoError(t, err)
+	require.NoError(t, to.Write(t.Context(), h))
+	require.Len(t, sizes, 2)
+	require.ElementsMatch(t, []int{20_000, h.Samples - 20_000}, []int{<-sizes, <-sizes})
+}
+
+// requestSizes receives the number of samples in each request.
+type requestSizes chan int
+
+func (sizes requestSizes) Store(req *http.Request, _ remote.WriteMessageType) (*remote.WriteResponse, error) {
+	body, err := io.ReadAll(req.Body)
+	if err != nil {
+		return nil, err
+	}
+	var in writev2.Request
+	err = in.Unmarshal(body)
+	response := remote.NewWriteResponse()
+	for _, s := range in.Timeseries {
+		response.Samples += len(s.Samples)
+	}
+	sizes <- response.Samples
+	return response, err
+}

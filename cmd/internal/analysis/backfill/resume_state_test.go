@@ -35,3 +35,13 @@ func TestResumeStateIsSavedThroughALinkAndLeavesOtherFilesAlone(t *testing.T) {
 	require.FileExists(t, filepath.Join(dir, "state"))
 	require.FileExists(t, link+".tmp")
 }
+
+func TestUnusableResumeFileIsAnError(t *testing.T) {
+	_, err := OpenResumeState("testdata", "a")
+	require.Error(t, err)
+	_, err = OpenResumeState("testdata/fit.txtar", "a")
+	require.ErrorContains(t, err, "parse testdata/fit.txtar as a backfill resume file: ")
+	state, err := OpenResumeState(filepath.Join(t.TempDir(), "missing", "state"), "a")
+	require.NoError(t, err)
+	require.ErrorContains(t, state.Set(scenario.Start), "--resume-file="+state.path+": ")
+}

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math"
 	"net/http/httptest"
+	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
@@ -47,6 +48,14 @@ func TestLongSeriesAreSplitIntoChunksWithoutChangingValues(t *testing.T) {
 		samples += len(want)
 	}
 	require.Equal(t, samples, h.Samples)
+	require.EqualValues(t, samples/2+150*h.Series, blocks.Size(h))
+
+	metas, err := readBlockMetas(filepath.Dir(path))
+	require.NoError(t, err)
+	m := metas[path]
+	require.Equal(t, []int64{timeOfDay(t, "00:00:00").UnixMilli(), timeOfDay(t, "06:10:00").UnixMilli() + 1}, []int64{m.MinTime, m.MaxTime})
+	series := h.Series + 1 // with the native histogram; all but the late series have four chunks
+	require.Equal(t, []int{1, 1, series, 4*series - 1}, []int{m.Version, m.Compaction.Level, int(m.Stats.NumSeries), int(m.Stats.NumChunks)})
 }
 
 func TestNativeHistogramsHaveEachObservationInItsBucket(t *testing.T) {
