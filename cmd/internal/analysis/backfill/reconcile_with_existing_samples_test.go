@@ -168,3 +168,18 @@ func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 	text := string(txtar.Format(&txtar.Archive{Comment: a.Comment, Files: append(a.Files[:1:1], have...)}))
 	golden.File(t, file, text)
 }
+
+func TestZerosAreAddedIfASeriesStartsWithItsFirstRise(t *testing.T) {
+	h := scenarioHistory(t, "00:01:00\n00:05:00 shop web - custom \"event\":\"order\"\n00:09:00", time.Minute, 0, collectors.CustomEvents.Name)
+	times := h.stepTimes()
+	for _, c := range []struct {
+		minute int // of the first sample in Prometheus
+		value  float64
+		want   int64
+	}{{4, 1, 0}, {5, 1, times[5]}, {6, 1, times[5]}, {7, 1, 0}, {5, 0, 0}, {5, 2, 0}} {
+		next := continuation{at: times[c.minute], seriesStart: times[c.minute], values: []float64{c.value}}
+		j, _, err := h.newFamilyReader(0).computeJoin(0, times, next, true)
+		require.NoError(t, err)
+		require.Equal(t, c.want, j.zerosEnd, c)
+	}
+}

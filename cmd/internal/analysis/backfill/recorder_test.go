@@ -166,3 +166,8 @@ func TestRangeIncludesBothOfItsEnds(t *testing.T) {
 func TestHistoryWithoutMessagesHasNoSteps(t *testing.T) {
 	require.Zero(t, scenarioHistory(t, "", time.Minute, 0).Steps)
 }
+
+func TestTotalsCountASeriesOnceAcrossSegments(t *testing.T) {
+	h := scenarioHistory(t, "00:01:00 shop web - custom \"event\":\"order\"\n00:09:00", time.Minute, 4*time.Minute, collectors.CustomEvents.Name)
+	require.Equal(t, []int{3, 10, 1, 10}, []int{len(h.segments), h.Steps, h.Series, h.Samples})
+}

@@ -129,3 +129,8 @@ func TestVersionsDifferIfMostChatsOfOneCameLater(t *testing.T) {
 		assert.Equal(t, want, p.difference() != nil, counts)
 	}
 }
+
+func TestSimultaneousChatsKeepTheOrderInWhichTheyWereOpened(t *testing.T) {
+	c := collect(t, collectors.Defaults(), "old 1 ask\nnew 1 ask end")
+	assert.Equal(t, []string{"old", "new"}, []string{c.records[0].Source, c.records[1].Source})
+}

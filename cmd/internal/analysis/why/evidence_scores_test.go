@@ -60,6 +60,7 @@ func TestEachRuleHoldsUpToItsThreshold(t *testing.T) {
 		two := &sample{cases: []judgedCase{newCase(origin{}, 0, true), newCase(origin{}, 1, false)}, weight: []float64{weighted, 100 - weighted}}
 		return two.weightedPercent(Answer{Now: Share{plain, 100}}) != nil
 	}
+	allGotWorse := func(bad float64) bool { return newTotals(tally{1000, bad}, tally{1000, 400}).score() > 0 }
 	withCause := &Answer{Causes: []Cause{{}}}
 	withRise := &Answer{Now: Share{9, 9}, Before: Share{0, 9}}
 	for name, got := range map[string][2]bool{
@@ -78,6 +79,7 @@ func TestEachRuleHoldsUpToItsThreshold(t *testing.T) {
 		"if the remainder is weak":        {usual(day, 0.5, 6.4), usual(day, 0.5, 6.5)},
 		"clearly worse odds":              {Share{51, 100}.clearlyWorseThan(Share{4, 10}), Share{50, 100}.clearlyWorseThan(Share{4, 10})},
 		"missing by 3 standard errors":    {isMissing(Share{30, 50}), isMissing(Share{29, 50})},
+		"all traffic is clearly worse":    {allGotWorse(501), allGotWorse(499)},
 		"missing by 15%":                  {isMissing(Share{300, 2000}), isMissing(Share{299, 2000})},
 		"weights matter from 2 points":    {isWeighted(7, 5), isWeighted(6.5, 5)},
 		"weights matter from a fifth":     {isWeighted(40, 50), isWeighted(41, 50)},
