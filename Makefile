@@ -107,7 +107,7 @@ check-slow: tools ## Run only the tests that "make test" skips or shortens
 .PHONY: test-slow
 test-slow:
 	@tests=$$($(GO) run ./exporter/testutil/slowtests); \
-	  $(GO) test -p 4 -timeout 60m -run "$$tests" ./deploy/deploytest ./exporter/faulttest ./cmd/bot-dashboards ./collectors ./...
+	  $(GO) test -p 4 -parallel 3 -timeout 60m -run "$$tests" ./deploy/deploytest ./exporter/faulttest ./cmd/bot-dashboards ./collectors ./...
 
 .PHONY: tools
 tools: $(addprefix $(TOOLS)/,$(TEST_TOOLS)) ## Build the external programs for the slow tests into .tools/bin

@@ -41,6 +41,7 @@ var pagesWithOwnTests = []string{"README.md", "deploy/docs/how-to/single-server.
 // substituted, and absolute paths are made relative to the test's directory. All runbooks share one
 // shell, and so do all bridge guides.
 func TestDocsWorkAsPasted(t *testing.T) {
+	t.Parallel()
 	clone, err := filepath.Abs(root)
 	require.NoError(t, err)
 	path := filepath.Dir(proctest.Program(t))

@@ -20,6 +20,7 @@ func isAgent(block string) bool { return strings.Contains(block, "agent/agent.")
 // which the exporter must count. The pasted commands run without a network, so the test downloads
 // their packages beforehand.
 func TestExampleAgentsWorkAsPasted(t *testing.T) {
+	t.Parallel()
 	if testing.Short() {
 		t.Skip("installs packages")
 	}

@@ -102,6 +102,7 @@ func TestPackageScripts(t *testing.T) {
 // follow it: backing up, restoring and moving to a separate NATS server. The counts must survive
 // every step, crashes and package replacements.
 func TestOneMachineGuideWorksAsPasted(t *testing.T) {
+	t.Parallel()
 	m := newMachine(t)
 	m.buildPackages("root")
 	m.write("usr/local/bin/nats-server", read(t, proctest.Tool(t, "NATS_SERVER")))

@@ -34,6 +34,7 @@ func readREADMEBlocks(t *testing.T) readmeBlocks {
 }
 
 func TestREADMEBuildsAndRunsTheDemo(t *testing.T) {
+	t.Parallel()
 	testutil.Slow(t)
 	here, err := filepath.Abs(root)
 	require.NoError(t, err)
@@ -70,6 +71,7 @@ const countedHandover = `bot_handover_requests_total{bot="shop",cause="direct",c
 
 // The blocks are pasted together, so the event is lost unless the first block waits for the stream.
 func TestREADMECountsItsEventEveryTime(t *testing.T) {
+	t.Parallel()
 	blocks := readREADMEBlocks(t)
 	script := readerMachine(t, proctest.Tool(t, "NATS_SERVER")) + blocks.start + blocks.publish
 	times := 30
@@ -82,6 +84,7 @@ func TestREADMECountsItsEventEveryTime(t *testing.T) {
 }
 
 func TestREADMELeadsFromAnEventToAlertsAndDashboards(t *testing.T) {
+	t.Parallel()
 	blocks := readREADMEBlocks(t)
 	scrapeConfig := regexp.MustCompile("(?ms)^ *```yaml\n(.*?)^ *```$").FindStringSubmatch(read(t, filepath.Join(root, "README.md")))
 	require.NotNil(t, scrapeConfig)

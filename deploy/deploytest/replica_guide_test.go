@@ -103,6 +103,7 @@ func instant(prometheus *proctest.Server, query string) string {
 // and return to one exporter. Both replicas must have the same metrics, including events that the
 // stream has dropped, and Prometheus must count them once.
 func TestReplicaGuideWorksAsPasted(t *testing.T) {
+	t.Parallel()
 	first, second := newMachine(t), newMachine(t)
 	first.buildPackages("root")
 	for _, tool := range []string{"NATS_SERVER", "NATS_CLI"} {
