@@ -136,7 +136,8 @@ func (e *Engine) statusLocked() Status {
 	s.Lost = e.lost
 	s.Clock, s.FirstMessageTime, s.Samples = time.Unix(0, e.set.Clock()), e.firstMessageTime(), e.set.Samples()
 	s.LastEvent = e.history.lastEvent.Time
-	s.DoubleCounted, s.ClockWarnings = e.doubleCounts.recentBots(e.set.Clock()), e.clockSkew.warnings(e.set.Clock())
+	s.DoubleCounted = e.mistakes.DoubleCounted(e.set.Clock())
+	s.ClockWarnings = e.mistakes.ClockWarnings(e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
 	s.CheckpointFailed = e.checkpointer.unsaved.Load()
 	return s

@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
@@ -47,9 +48,7 @@ type Engine struct {
 	position        stream.Position
 	history         appliedHistory
 	rejects         rejectHistory
-	doubleCounts    doubleCountDetector
-	clockSkew       clockSkewDetector
-	mistakes        mistakeDetector
+	mistakes        *mistakes.Detector
 	traceSummaries  tracesummary.Board
 	// gate is the number of messages that must have been applied before KPIs are served. It is
 	// normally the number that the last scrape included, so that no counter appears to decrease
@@ -68,9 +67,10 @@ func New(cfg config.Config, store Store, log *slog.Logger) (*Engine, error) {
 	}
 	e := &Engine{
 		cfg: cfg, store: store, log: log, settingsSaved: true,
-		set:     collectors.New(cfg.KPIs),
-		status:  Status{Phase: PhaseConnecting},
-		digests: digester{every: digestInterval, pauseFactor: digestPauseFactor},
+		set:      collectors.New(cfg.KPIs),
+		mistakes: mistakes.NewDetector(log),
+		status:   Status{Phase: PhaseConnecting},
+		digests:  digester{every: digestInterval, pauseFactor: digestPauseFactor},
 	}
 	e.recorder = history.NewRecorder(e.set, cfg.KPIs.Session.Location)
 	e.activate(cfg)
@@ -172,7 +172,7 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		switch {
 		case result.reject != nil:
 			e.rejects.add(m, *result.reject, e.log)
-			e.mistakes.observeRejected(result.reject, result.misnamed, m.Time)
+			e.mistakes.ObserveRejected(result.reject, result.misnamed, m.Time)
 		case result.event.IsTick():
 			e.traceSummaries.AddMessage(m.Header, m.Time)
 		case e.partition != nil:
@@ -183,12 +183,7 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		}
 		counted = e.set.Apply(m.Time, &result.event, result.reject) == collectors.Counted
 		if counted {
-			s := &e.active.KPIs.Session
-			e.clockSkew.observe(&result.event, m.Time, s.MaxPast, s.MaxFuture)
-			e.mistakes.observe(&result.event, result.misnamed, m.Time)
-		}
-		if counted && result.event.Kind == event.MessageUser {
-			e.doubleCounts.observe(&result.event, m.Time, e.log)
+			e.mistakes.Observe(&result.event, result.misnamed, m.Time, &e.active.KPIs.Session)
 		}
 		if counted && IsChatEvent(&result.event) {
 			e.traceSummaries.AddChatEvent(result.event.Bot)

@@ -23,8 +23,6 @@ func TestTimeoutsMatchDocumentedBounds(t *testing.T) {
 		{leaderGracePeriod, 2 * time.Minute, "nothing is counted during the grace period"},
 		{30 * time.Second, rejectLogInterval, "a bot may send only invalid events"},
 		{rejectLogInterval, 5 * time.Minute, "a developer who fixes the events needs prompt feedback"},
-		{30 * time.Minute, doubleCountWarningTTL, "users look at the status page only occasionally"},
-		{doubleCountWarningTTL, 3 * time.Hour, "the warning must disappear soon after a fix"},
 	} {
 		require.Less(t, c.short, c.long, c.why)
 	}

@@ -1,4 +1,4 @@
-package exporter
+package mistakes
 
 import (
 	"hash/maphash"

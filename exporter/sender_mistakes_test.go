@@ -2,8 +2,6 @@ package exporter
 
 import (
 	"fmt"
-	"log/slog"
-	"strconv"
 	"strings"
 	"testing"
 	"time"
@@ -50,27 +48,4 @@ func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
 	require.Equal(t, []string{"shop"}, r.Status().DoubleCounted, "the warning for bank has expired")
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=shop"))
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=bank"))
-}
-
-// Hash collisions between chats cause no warnings, and the number of tracked bots is limited.
-func TestDoubleCountDetectorIsBoundedWithoutFalsePositives(t *testing.T) {
-	var d doubleCountDetector
-	log := slog.New(slog.DiscardHandler)
-	observe := func(source, bot string, chat int) {
-		d.observe(&event.Event{Source: source, Bot: bot, Chat: strconv.Itoa(chat)}, 1, log)
-	}
-	for i := range 4 * trackedChats {
-		observe([]string{TraceSourcePrefix + "shop", "/shop"}[i%2], "shop", i)
-	}
-	require.Empty(t, d.recentBots(1))
-	for i := range 2 * maxDoubleCountedBots {
-		observe(TraceSourcePrefix+"x", fmt.Sprint("bot", i), 1)
-		observe("/x", fmt.Sprint("bot", i), 1)
-	}
-	require.Len(t, d.recentBots(1), maxDoubleCountedBots)
-
-	later := 1 + int64(doubleCountWarningTTL)
-	d.observe(&event.Event{Source: TraceSourcePrefix + "x", Bot: "new"}, later, log)
-	d.observe(&event.Event{Source: "/x", Bot: "new"}, later, log)
-	require.Equal(t, []string{"new"}, d.recentBots(later), "expired warnings make room")
 }

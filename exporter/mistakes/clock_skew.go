@@ -1,4 +1,4 @@
-package exporter
+package mistakes
 
 import (
 	"fmt"
@@ -176,5 +176,9 @@ func formatApproximate(d time.Duration) string {
 	case hours >= 2:
 		return fmt.Sprintf("%.0f hours", hours)
 	}
-	return countOf(uint64(d.Round(time.Minute).Minutes()), "minute")
+	minutes := d.Round(time.Minute).Minutes()
+	if minutes == 1 {
+		return "1 minute"
+	}
+	return fmt.Sprintf("%.0f minutes", minutes)
 }

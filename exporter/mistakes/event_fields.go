@@ -1,4 +1,4 @@
-package exporter
+package mistakes
 
 import (
 	"slices"
@@ -118,12 +118,4 @@ func (d *mistakeDetector) warnings(now int64) (warnings []string) {
 	}
 	slices.Sort(warnings)
 	return warnings
-}
-
-// EventMistakes returns a warning for each likely mistake in the events of the last hour, such as a
-// placeholder in place of a user ID. The warnings contain no IDs and no message text.
-func (e *Engine) EventMistakes() []string {
-	e.mu.Lock()
-	defer e.mu.Unlock()
-	return e.mistakes.warnings(e.set.Clock())
 }
