@@ -90,7 +90,8 @@ func sectionOfParts(section string, states map[string]metric.Saver) codec.Sectio
 // loadParts reads a section that sectionOfParts has written.
 func loadParts(r *codec.Reader, states map[string]metric.Saver) {
 	for range r.Len(2) {
-		name, data := r.String(), r.String()
+		name := r.String()
+		data := r.String()
 		state, ok := states[name]
 		if !ok {
 			continue // the metric no longer exists

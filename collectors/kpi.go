@@ -102,7 +102,8 @@ func (k KPI) Windowed() bool { return k.Numerator.Series[0].Windowed() }
 func (k KPI) Where(l metric.Label, value string) KPI {
 	m := Match{Label: l, Values: []string{value}}
 	k.PerChat = Quotient{}
-	k.Numerator.Series, k.Denominator.Series = restrict(k.Numerator.Series, m), restrict(k.Denominator.Series, m)
+	k.Numerator.Series = restrict(k.Numerator.Series, m)
+	k.Denominator.Series = restrict(k.Denominator.Series, m)
 	return k
 }
 
@@ -111,7 +112,8 @@ func restrict(list []Series, m Match) []Series {
 	list = slices.Clone(list)
 	for i := range list {
 		s := &list[i]
-		s.Where, s.Legacy = append(slices.Clone(s.Where), m), restrict(s.Legacy, m)
+		s.Where = append(slices.Clone(s.Where), m)
+		s.Legacy = restrict(s.Legacy, m)
 	}
 	return list
 }

@@ -42,7 +42,8 @@ const (
 
 // New returns an empty Set.
 func New(cfg Config) *Set {
-	s, probe := newSet(cfg), newSet(cfg)
+	s := newSet(cfg)
+	probe := newSet(cfg)
 	probe.pairs.Intern("bot", "channel", 0)
 	pair := probe.Samples() - s.Samples()
 	s.pairs.SetBudget(metric.NewBudget(cfg.MaxSeries, pair, s.families))
@@ -56,7 +57,8 @@ func newSet(cfg Config) *Set {
 	s := &Set{cfg: cfg, pairs: metric.NewPairs(cfg.MaxBots, cfg.MaxChannels)}
 	s.sessions = session.New(cfg.Session, s.pairs)
 	s.overflow = metric.NewSparseCounterVec(LabelOverflow, s.pairs)
-	s.otherBot, s.otherChan = s.overflow.Row("*", metric.Bot.Name), s.overflow.Row("*", metric.Channel.Name)
+	s.otherBot = s.overflow.Row("*", metric.Bot.Name)
+	s.otherChan = s.overflow.Row("*", metric.Channel.Name)
 	s.stream = newStreamCounters(s.pairs)
 	s.modules = modules(deps{cfg, s.pairs, s.sessions, s.overflow, s.stream})
 	s.byKind = make([][]*Module, len(event.Kinds())+1)
@@ -100,7 +102,7 @@ func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposit
 			s.onReject(stored, e, reject)
 		}
 		return Rejected
-	case e.IsTick() || s.bot != "" && e.Bot != s.bot || s.channel != "" && e.Channel != s.channel:
+	case e.IsTick() || s.excludes(e):
 		return Ticked
 	case e.IsTest() && !s.cfg.IncludeTest:
 		s.stream.ignored.Inc(0, ignoredTest)
@@ -148,7 +150,17 @@ func (s *Set) AddLost(n uint64) { s.stream.lost.Add(0, n) }
 
 // Restrict makes the Set count only the events of one bot, one channel or both. An empty name matches
 // all. Other events only advance stream time, as ticks do.
-func (s *Set) Restrict(bot, channel string) { s.bot, s.channel = bot, channel }
+func (s *Set) Restrict(bot, channel string) {
+	s.bot = bot
+	s.channel = channel
+}
+
+// excludes reports whether Restrict has excluded the event's bot or channel.
+func (s *Set) excludes(e *event.Event) bool {
+	otherBot := s.bot != "" && e.Bot != s.bot
+	otherChannel := s.channel != "" && e.Channel != s.channel
+	return otherBot || otherChannel
+}
 
 // NextTimeout returns the stream time at which the next open chat times out, in Unix nanoseconds.
 // It returns false if no chat is open.

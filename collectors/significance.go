@@ -22,7 +22,8 @@ func (k KPI) Testable() bool {
 	if k.NoDirection && len(k.GroupBy) == 0 {
 		return false
 	}
-	return len(k.Denominator.Series) == 1 && (k.Unit == UnitRatio || k.Unit == UnitScore) && !k.Windowed()
+	hasFixedScale := k.Unit == UnitRatio || k.Unit == UnitScore
+	return len(k.Denominator.Series) == 1 && hasFixedScale && !k.Windowed()
 }
 
 // noiseFactor returns the constant that sets how large a change must be for [KPI.Significance] to

@@ -134,7 +134,9 @@ func (e *Engine) statusLocked() Status {
 	s := e.status
 	s.Position = e.position
 	s.Lost = e.lost
-	s.Clock, s.FirstMessageTime, s.Samples = time.Unix(0, e.set.Clock()), e.firstMessageTime(), e.set.Samples()
+	s.Clock = time.Unix(0, e.set.Clock())
+	s.FirstMessageTime = e.firstMessageTime()
+	s.Samples = e.set.Samples()
 	s.LastEvent = e.history.lastEvent.Time
 	s.DoubleCounted = e.mistakes.DoubleCounted(e.set.Clock())
 	s.ClockWarnings = e.mistakes.ClockWarnings(e.set.Clock())
@@ -218,7 +220,9 @@ func (e *Engine) recordProgress(b stream.Batch) {
 // scrapes included. It is not enough that the consumer has no pending messages, because the
 // consumer's server may lag behind the leader.
 func (e *Engine) updateCatchUp(pending uint64) {
-	s, seq, owed := &e.status, e.position.Seq, e.behindWatermark()
+	s := &e.status
+	seq := e.position.Seq
+	owed := e.behindWatermark()
 	s.Pending = pending
 	ended := max(seq, s.drainedToSeq) >= s.target
 	reached := ended && owed == 0

@@ -63,7 +63,9 @@ func (c *counterSnapshot) decreased(previous *counterSnapshot) error {
 	}
 	for i, f := range c.set.Families() {
 		if _, ok := f.(metric.Retiring); ok && c.removals != previous.removals { // the indexes of the series may have changed
-			if old, now := previous.totals[i], c.totals[i]; now < old*(1-roundingTolerance) {
+			old := previous.totals[i]
+			now := c.totals[i]
+			if now < old*(1-roundingTolerance) {
 				return fmt.Errorf("BUG: the sum of %s decreased from %v to %v", f.Def().Name, old, now)
 			}
 			continue

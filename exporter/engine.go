@@ -125,7 +125,8 @@ func (e *Engine) restore() error {
 
 // activate puts the given settings into effect for all subsequent messages.
 func (e *Engine) activate(c config.Config) {
-	e.active, e.fingerprint = c, c.Fingerprint()
+	e.active = c
+	e.fingerprint = c.Fingerprint()
 	e.decoderConfig.Store(&c.Events)
 }
 

@@ -157,7 +157,8 @@ func Rekey(cfg config.Config, store GenerationStore, next func() (key [16]byte, 
 	before := readCounters(set)
 	set.Rekey(key)
 	noteForgottenUsers(cp, set, cfg.KPIs.Session.Location)
-	cfg.KeyID, cp.KeyID = id, id
+	cfg.KeyID = id
+	cp.KeyID = id
 	return id, rewrite(cfg, store, cp, set, before)
 }
 

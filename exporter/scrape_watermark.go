@@ -23,7 +23,9 @@ type scrapeWatermark struct {
 func (e *Engine) RecordScrape(at stream.Position) {
 	e.watermark.mu.Lock()
 	defer e.watermark.mu.Unlock()
-	if last := e.watermark.at; at.Epoch < last.Epoch || last.SameStream(at) && at.Seq <= last.Seq {
+	last := e.watermark.at
+	covered := last.SameStream(at) && at.Seq <= last.Seq
+	if at.Epoch < last.Epoch || covered {
 		return
 	}
 	if err := e.store.SetWatermark(at); err != nil {
@@ -79,7 +81,8 @@ func (e *Engine) dropEstimatedCount(at stream.Position) {
 	e.watermark.mu.Lock()
 	defer e.watermark.mu.Unlock()
 	if e.watermark.countEstimated && e.watermark.at.SameStream(at) {
-		e.watermark.at.Count, e.gate = 0, 0 // e.gate came from a checkpoint of the same old release, so it is too high as well
+		e.watermark.at.Count = 0
+		e.gate = 0 // e.gate came from a checkpoint of the same old release, so it is too high as well
 	}
 }
 

@@ -35,11 +35,17 @@ type selfMetrics struct {
 
 func newSelfMetrics(e *Engine) *selfMetrics {
 	m := &selfMetrics{registry: newRegistry(e.cfg.Labels())}
-	m.redelivered, m.misplaced = m.counter(self.Redelivered), m.counter(self.Misplaced)
-	m.checkpointDuration, m.checkpointSize = m.gauge(self.CheckpointDuration), m.gauge(self.CheckpointSize)
-	m.checkpointFailures, m.watermarkFailures = m.counter(self.CheckpointFailures), m.counter(self.WatermarkFailures)
-	m.connected, m.brokerClock, m.originLag = m.gauge(self.Connected), m.gauge(self.BrokerClock), m.gauge(self.OriginLag)
-	m.reloaded, m.reloadedAt = m.gauge(self.ConfigReloaded), m.gauge(self.ConfigReloadTime)
+	m.redelivered = m.counter(self.Redelivered)
+	m.misplaced = m.counter(self.Misplaced)
+	m.checkpointDuration = m.gauge(self.CheckpointDuration)
+	m.checkpointSize = m.gauge(self.CheckpointSize)
+	m.checkpointFailures = m.counter(self.CheckpointFailures)
+	m.watermarkFailures = m.counter(self.WatermarkFailures)
+	m.connected = m.gauge(self.Connected)
+	m.brokerClock = m.gauge(self.BrokerClock)
+	m.originLag = m.gauge(self.OriginLag)
+	m.reloaded = m.gauge(self.ConfigReloaded)
+	m.reloadedAt = m.gauge(self.ConfigReloadTime)
 	def := self.ApplyDuration
 	m.batchDuration = prometheus.NewHistogram(prometheus.HistogramOpts{Name: def.Name, Help: def.Help, Buckets: def.Buckets})
 	m.checkpointRejected = prometheus.NewCounterVec(prometheus.CounterOpts(opts(self.CheckpointRejected)),

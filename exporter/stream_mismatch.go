@@ -29,7 +29,8 @@ func (u unrelatedStreamError) Unwrap() error { return u.error }
 // would discard the totals.
 func (e *Engine) resolveMismatch(ctx context.Context, m *stream.Mismatch) (stream.Info, error) {
 	err := e.reconcile(ctx, m)
-	if policy := e.cfg.OnMismatch; errors.As(err, new(unrelatedStreamError)) && (policy == config.Rebase || policy == config.Reset) {
+	mayStartOver := e.cfg.OnMismatch == config.Rebase || e.cfg.OnMismatch == config.Reset
+	if mayStartOver && errors.As(err, new(unrelatedStreamError)) {
 		e.startOver(m)
 		err = nil
 	}
@@ -65,7 +66,9 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 // lost. Only ticks may be missing, because a running exporter keeps publishing them after a backup.
 func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
-	at, applied, lastEvent := e.position, e.history.list(), e.history.lastEvent
+	at := e.position
+	applied := e.history.list()
+	lastEvent := e.history.lastEvent
 	e.mu.Unlock()
 	d := divergenceSearch{source: e.source, at: at, applied: applied}
 	d.at.Created = time.Time{}

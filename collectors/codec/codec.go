@@ -122,7 +122,10 @@ func (r *Reader) Close() error {
 func (r *Reader) More() bool { return len(r.b) > 0 }
 
 // Fail marks the section as corrupt. Callers use it when a decoded value is invalid.
-func (r *Reader) Fail() { r.b, r.err = nil, ErrCorrupt }
+func (r *Reader) Fail() {
+	r.b = nil
+	r.err = ErrCorrupt
+}
 
 // Uint reads an unsigned varint.
 func (r *Reader) Uint() uint64 {

@@ -20,7 +20,11 @@ const NameForm = `without commas, wildcards (as in shop*) or curly quotes; if th
 func Name(n *yaml.Node) (name string, ok bool) {
 	name = event.Normalize(n.Value)
 	plain := n.Style&(yaml.DoubleQuotedStyle|yaml.SingleQuotedStyle) == 0
-	return name, n.Kind == yaml.ScalarNode && name != "" && !(plain && (listOrPattern.MatchString(name) || hasTypographicQuotes(name)))
+	suspicious := listOrPattern.MatchString(name) || hasTypographicQuotes(name)
+	if plain && suspicious {
+		return name, false
+	}
+	return name, n.Kind == yaml.ScalarNode && name != ""
 }
 
 // listOrPattern detects a name that was probably meant as a list, wildcard or regular expression,
@@ -54,7 +58,8 @@ func Zone(name string, load func(string) (*time.Location, error)) (*time.Locatio
 func titleCase(name string) string {
 	b := []byte(strings.ToLower(name))
 	for i := range b {
-		if (i == 0 || b[i-1] == '/' || b[i-1] == '_') && 'a' <= b[i] && b[i] <= 'z' {
+		startsWord := i == 0 || b[i-1] == '/' || b[i-1] == '_'
+		if startsWord && 'a' <= b[i] && b[i] <= 'z' {
 			b[i] -= 'a' - 'A'
 		}
 	}

@@ -44,5 +44,9 @@ func isJSON(v rawValue) bool {
 	media, _, _ := strings.Cut(v.s, ";")
 	media = strings.TrimRight(media, " \t")
 	at := len(media) - len("/json")
-	return v.kind == '"' && at >= 0 && (media[at] == '/' || media[at] == '+') && strings.EqualFold(media[at+1:], "json")
+	if v.kind != '"' || at < 0 {
+		return false
+	}
+	separated := media[at] == '/' || media[at] == '+'
+	return separated && strings.EqualFold(media[at+1:], "json")
 }

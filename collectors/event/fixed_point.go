@@ -52,7 +52,10 @@ func parseFixedPoint(literal string, places int, limit uint64) (n uint64, exact,
 			return 0, false, false
 		}
 	}
-	if !exact && n == limit || negative && (n > 0 || !exact) {
+	aboveLimit := !exact && n == limit
+	isZero := exact && n == 0
+	belowZero := negative && !isZero
+	if aboveLimit || belowZero {
 		return 0, false, false
 	}
 	if roundUp {

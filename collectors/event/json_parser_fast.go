@@ -26,8 +26,10 @@ func parseFast(payload []byte, scope *nameTable, r *rawMessage) bool {
 	}
 	r.root = '{'
 	s.i++
-	return s.object(scope) && s.peek() == 0 && s.i == len(s.b) &&
-		(s.nonASCII == 0 || utf8.Valid(payload)) // validate UTF-8 only if a string had a non-ASCII byte
+	if !s.object(scope) || s.peek() != 0 || s.i != len(s.b) {
+		return false
+	}
+	return s.nonASCII == 0 || utf8.Valid(payload) // validate UTF-8 only if a string had a non-ASCII byte
 }
 
 const maxUnknown = 8

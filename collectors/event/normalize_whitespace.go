@@ -25,7 +25,9 @@ func isNormalized(s string) bool {
 			blank = false
 			continue
 		}
-		if r != ' ' && isSpaceOrControl(r) || r == ' ' && blank {
+		needsReplacing := r != ' ' && isSpaceOrControl(r)
+		extraSpace := r == ' ' && blank
+		if needsReplacing || extraSpace {
 			return false
 		}
 		blank = r == ' '

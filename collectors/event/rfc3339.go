@@ -72,7 +72,10 @@ func parseOffset(s string) (seconds int, ok bool) {
 	if len(s) == 1 {
 		return 0, s[0]|0x20 == 'z'
 	}
-	if len(s) != 6 || s[0] != '+' && s[0] != '-' || s[3] != ':' {
+	if len(s) != len("+01:00") || s[3] != ':' {
+		return 0, false
+	}
+	if s[0] != '+' && s[0] != '-' {
 		return 0, false
 	}
 	h := parseTwoDigits(s[1:3])

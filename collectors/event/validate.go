@@ -178,7 +178,8 @@ func (r *rawMessage) applyField(s *step, v rawValue, e *Event) *Reject {
 		var n uint64
 		var exact bool
 		n, exact, ok = parseFixedPoint(v.s, 0, MaxScale)
-		*f.code(e), ok = uint8(n), ok && exact && n >= f.Type.minValue()
+		*f.code(e) = uint8(n)
+		ok = ok && exact && n >= f.Type.minValue()
 	case TypeTime:
 		e.Time, ok = ParseTime(v.s)
 		e.HasTime = ok
@@ -195,7 +196,8 @@ func (r *rawMessage) applyField(s *step, v rawValue, e *Event) *Reject {
 			*f.present(e) = true
 		}
 	case TypeCurrency:
-		*f.text(e), ok = v.s, isCurrency(v.s)
+		*f.text(e) = v.s
+		ok = isCurrency(v.s)
 	}
 	if !ok {
 		return reject(InvalidValue, id)

@@ -44,7 +44,8 @@ func (c *counters) Load(r *codec.Reader) { c.LoadAs(loadLabels(r), r) }
 // LoadAs restores values that were saved without label definitions. The caller passes the labels
 // that the metric had when it was saved.
 func (c *counters) LoadAs(labels []Label, r *codec.Reader) {
-	n, perPair := r.Len(1), 1 // total number of values, and number of values per (bot, channel) pair
+	n := r.Len(1) // total number of values
+	perPair := 1  // number of values per (bot, channel) pair
 	for _, l := range labels {
 		perPair = min(perPair*len(l.Values), n+1) // capped so that corrupt input cannot overflow the product
 	}

@@ -8,7 +8,7 @@
 // Every KPI has the labels bot and channel, which are interned together as a Pair. Any other label
 // is called an extra label. An enum label has a fixed list of values. A free-form label takes its
 // values from events, so it has a cardinality limit, beyond which values become Other. Admission
-// must depend only on stream order, and a series must never be removed or relabeled. Otherwise, a
+// must depend only on stream order and stream time, and so must the removal of series. Otherwise, a
 // replay would produce different metrics.
 package metric
 

@@ -105,7 +105,8 @@ func (o *freeFormFamily) series(p Pair, clock int64, values []string) int {
 // of samples.
 func (o *freeFormFamily) collapseToOther(k *seriesKey) {
 	for i, l := range o.def.extraLabels() {
-		if l.Values == nil && k.values[i] != Other && (k.values[i] != "" || !l.None) {
+		meansNone := l.None && k.values[i] == ""
+		if l.Values == nil && k.values[i] != Other && !meansNone {
 			k.values[i] = Other
 			o.overflow.Inc(o.rows[i])
 		}

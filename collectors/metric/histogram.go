@@ -167,9 +167,14 @@ func (t *histograms) load(r *codec.Reader, i int) {
 	if h.count == 0 {
 		return
 	}
-	h.zero, h.whole, h.nano, h.first = r.Uint(), r.Int(), r.Int(), int(r.Int())
+	h.zero = r.Uint()
+	h.whole = r.Int()
+	h.nano = r.Int()
+	h.first = int(r.Int())
 	h.native = make([]uint64, r.Len(1))
-	if least, most := nativeBucket(ZeroThreshold), nativeBucket(math.MaxFloat64); h.first < least || h.first > most-len(h.native)+1 {
+	least := nativeBucket(ZeroThreshold)
+	most := nativeBucket(math.MaxFloat64)
+	if h.first < least || h.first > most-len(h.native)+1 {
 		r.Fail()
 		return
 	}

@@ -45,7 +45,9 @@ func (m *MonthVec) AddNanos(p Pair, clock int64, nanos uint64, values ...string)
 // amount in the current month, which is possible because a month can be longer than RetireAfter.
 // Removing it would lower the sum for the month.
 func (m *MonthVec) removeIfRetired(i int, clock int64) {
-	if _, ok := m.total.index[m.amounts.keys[i]]; !ok && (clock >= m.until || m.amounts.v[i] == amount{}) {
+	_, inCounter := m.total.index[m.amounts.keys[i]]
+	usedThisMonth := clock < m.until && m.amounts.v[i] != amount{}
+	if !inCounter && !usedThisMonth {
 		m.amounts.removeValue(i)
 		m.amounts.remove(i)
 	}

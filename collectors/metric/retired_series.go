@@ -70,7 +70,8 @@ func (o *freeFormFamily) remove(i int) {
 	}
 	o.index[o.keys[last]] = uint32(i)
 	delete(o.index, o.keys[i])
-	o.keys, o.start = swapRemove(o.keys, i), swapRemove(o.start, i)
+	o.keys = swapRemove(o.keys, i)
+	o.start = swapRemove(o.start, i)
 	o.pairs.seriesRemoved()
 }
 

@@ -30,7 +30,8 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	if i != 0 {
 		c = t.chats.Edit(i)
 		f.chat = i
-		f.Session, f.ChatSegment = c.session, t.applySegment(key, f.Segment)
+		f.Session = c.session
+		f.ChatSegment = t.applySegment(key, f.Segment)
 		known = c.isKnown()
 		previousUser = c.user
 		if sender := f.Kind.Sender(); sender != 0 {
@@ -83,7 +84,9 @@ func (t *State) findOrOpen(f *Fact, key uint64) uint32 {
 		i = 0
 	}
 	if i != 0 {
-		if c := t.chats.Edit(i); f.Kind.Has(event.KeepsChatOpen) && !c.has(flagUserSession) || f.Kind.Has(event.UserActs) {
+		c := t.chats.Edit(i)
+		keepsOpen := f.Kind.Has(event.KeepsChatOpen) && !c.has(flagUserSession)
+		if keepsOpen || f.Kind.Has(event.UserActs) {
 			c.touch(f.At, t.clock)
 		}
 		return i
@@ -167,7 +170,8 @@ func (t *State) recordUserActivity(f *Fact, c *chat, w identity) {
 		t.moveToPair(id, f.Pair)
 	}
 	f.Seen = true
-	f.Device, f.Browser = labelText(t.devices, g.device), labelText(t.browsers, g.browser)
+	f.Device = labelText(t.devices, g.device)
+	f.Browser = labelText(t.browsers, g.browser)
 	s := t.users.see(id, g, min(f.At, t.clock), asks)
 	f.NewUser = s.fresh
 	f.IsReturnVisit = s.returns

@@ -78,7 +78,9 @@ func (h *handledChats) edit(key uint64, clock int64) *handledChat {
 // closeHandled remembers chat i if it is about to close as contained or resolved. The argument contact is
 // the chat's contact from before it was judged.
 func (t *State) closeHandled(f *Fact, i uint32, outcome Outcome, contact contact, cameBack bool) {
-	h, c, key := &t.handled, t.chats.At(i), t.chats.Key(i)
+	h := &t.handled
+	c := t.chats.At(i)
+	key := t.chats.Key(i)
 	if !c.has(flagStarted) {
 		return
 	}

@@ -141,7 +141,8 @@ func (t *State) saveSmall(w *codec.Writer) {
 func (t *State) loadSmall(r *codec.Reader) {
 	t.clock = r.Int()
 	if r.Version >= 3 {
-		t.doubted, t.chats.opened = r.Bool(), uint32(r.Uint())
+		t.doubted = r.Bool()
+		t.chats.opened = uint32(r.Uint())
 	}
 	t.devices.Load(r)
 	t.browsers.Load(r)
@@ -151,8 +152,11 @@ func (t *State) loadSmall(r *codec.Reader) {
 		t.chats.topics.load(r)
 	}
 	u := &t.users
-	u.hour, u.sweep, u.next = uint32(r.Uint()), uint32(r.Uint()), uint32(r.Uint())
-	if begun := u.hour > 0; t.clock < 0 || begun && u.hour != hourOf(t.clock) || int(u.next) >= u.known.Shards() {
+	u.hour = uint32(r.Uint())
+	u.sweep = uint32(r.Uint())
+	u.next = uint32(r.Uint())
+	wrongHour := u.hour > 0 && u.hour != hourOf(t.clock)
+	if t.clock < 0 || wrongHour || int(u.next) >= u.known.Shards() {
 		r.Fail()
 		return
 	}
@@ -313,9 +317,15 @@ func getChat(r *codec.Reader, c *chat) {
 		&c.handover.clock, &c.requested} {
 		*v = r.Int()
 	}
-	c.messages, c.positive, c.negative = uint32(r.Uint()), uint32(r.Uint()), uint32(r.Uint())
-	c.device, c.browser, c.topic, c.pair = name(r.Uint()), name(r.Uint()), topic(r.Uint()), metric.Pair(r.Uint())
-	c.flags, c.class = chatFlags(r.Uint()), uint8(r.Uint())
+	c.messages = uint32(r.Uint())
+	c.positive = uint32(r.Uint())
+	c.negative = uint32(r.Uint())
+	c.device = name(r.Uint())
+	c.browser = name(r.Uint())
+	c.topic = topic(r.Uint())
+	c.pair = metric.Pair(r.Uint())
+	c.flags = chatFlags(r.Uint())
+	c.class = uint8(r.Uint())
 	if r.Version >= 4 {
 		c.lastMessage = [3]uint32{uint32(r.Uint()), uint32(r.Uint()), uint32(r.Uint())}
 	}
@@ -339,9 +349,7 @@ func (t *State) loadChats(r *codec.Reader) {
 			continue
 		}
 		c := cs.Edit(uint32(i))
-		if c.session == 0 || int(c.pair) >= t.pairs.Len() || int(c.class) >= len(cs.timeouts) ||
-			!t.validName(c.device) || !t.validName(c.browser) ||
-			c.has(flagWaiting) && !c.has(flagTakeover) || c.touched > t.clock || c.start > c.last || !cs.topics.retain(c.topic) {
+		if !t.validChat(c) || !cs.topics.retain(c.topic) {
 			r.Fail()
 			return
 		}
@@ -354,4 +362,15 @@ func (t *State) loadChats(r *codec.Reader) {
 		}
 	}
 	cs.rebuildTimers()
+}
+
+// validChat reports whether a chat from a checkpoint is consistent, and refers only to entries that exist.
+func (t *State) validChat(c *chat) bool {
+	if c.has(flagWaiting) && !c.has(flagTakeover) {
+		return false
+	}
+	validIndexes := int(c.pair) < t.pairs.Len() && int(c.class) < len(t.chats.timeouts)
+	validNames := t.validName(c.device) && t.validName(c.browser)
+	validTimes := c.touched <= t.clock && c.start <= c.last
+	return c.session != 0 && validIndexes && validNames && validTimes
 }

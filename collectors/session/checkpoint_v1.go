@@ -49,11 +49,17 @@ func getLegacyChat(r *codec.Reader, c *legacyChat) {
 		return
 	}
 	c.user = table.Key{Hi: r.Word(), Lo: r.Word()}
-	c.start, c.last, c.unanswered, c.waiting = r.Int(), r.Int(), r.Int(), r.Int()
+	c.start = r.Int()
+	c.last = r.Int()
+	c.unanswered = r.Int()
+	c.waiting = r.Int()
 	c.messages = uint32(r.Uint())
 	_, _ = r.Uint(), r.Uint() // skip two fields about ratings, which are no longer used
-	c.positive, c.negative = uint32(r.Uint()), uint32(r.Uint())
-	c.device, c.browser, c.pair = name(r.Uint()), name(r.Uint()), metric.Pair(r.Uint())
+	c.positive = uint32(r.Uint())
+	c.negative = uint32(r.Uint())
+	c.device = name(r.Uint())
+	c.browser = name(r.Uint())
+	c.pair = metric.Pair(r.Uint())
 	c.flags = r.Uint()
 	_ = r.Uint() // skip the timeout, which is now derived from the channel
 }

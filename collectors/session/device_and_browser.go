@@ -63,7 +63,8 @@ func labelText(l *metric.Limit, v label) string {
 // reportedClient returns the device and browser that the event reports, either directly or through
 // its user agent. A missing value is 0.
 func (t *State) reportedClient(e *event.Event) (device, browser name) {
-	d, b := e.Device, e.Browser
+	d := e.Device
+	b := e.Browser
 	if (d == "" || b == "") && e.UserAgent != "" {
 		ua := t.userAgents.parse(e.UserAgent)
 		if d == "" {

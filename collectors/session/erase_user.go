@@ -58,7 +58,8 @@ func (t *State) Eraser() *Eraser {
 		}
 		if user := t.chats.At(uint32(i)).user; user != (table.Key{}) {
 			first := &r.first[user.Hi>>r.shift]
-			r.next[i], *first = *first, uint32(i)
+			r.next[i] = *first
+			*first = uint32(i)
 		}
 		if c, ok := t.contacts.Get(t.contactKey(uint32(i))); ok && c.person != (table.Key{}) {
 			r.renamed[c.person] = append(r.renamed[c.person], uint32(i))

@@ -161,7 +161,8 @@ func (cs *chats) takeDue(clock int64) []entry {
 		e := ts.heap[candidates[k]]
 		c := cs.At(e.chat)
 		if actual := cs.due(c); actual != e.due {
-			e.due, ts.heap[candidates[k]].due = actual, actual
+			e.due = actual
+			ts.heap[candidates[k]].due = actual
 			ts.down(cs, int(candidates[k]))
 		}
 		if cs.isDue(c, clock) {
@@ -172,7 +173,8 @@ func (cs *chats) takeDue(clock int64) []entry {
 	for k := len(due) - 1; k >= 0; k-- {
 		ts.drop(cs, due[k].chat)
 	}
-	ts.due, ts.candidates = scratch(due), scratch(candidates)
+	ts.due = scratch(due)
+	ts.candidates = scratch(candidates)
 	return due
 }
 

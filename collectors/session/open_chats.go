@@ -119,7 +119,8 @@ func (c *chat) outcome(reported Outcome) Outcome {
 }
 
 func (c *chat) mix() RatingSummary {
-	p, n := c.positive, c.negative
+	p := c.positive
+	n := c.negative
 	switch {
 	case p == 0 && n == 0:
 		return NoFeedback
@@ -159,7 +160,8 @@ func newChats(cfg Config) chats {
 	for _, channel := range slices.Sorted(maps.Keys(cfg.IdleTimeouts)) {
 		class := uint8(len(c.timeouts))
 		// If both "Web" and "web" are configured, "web" sorts last and so keeps its own timeout.
-		c.classes[channel], c.classes[strings.ToLower(channel)] = class, class
+		c.classes[channel] = class
+		c.classes[strings.ToLower(channel)] = class
 		c.timeouts = append(c.timeouts, cfg.IdleTimeouts[channel])
 	}
 	for _, channel := range cfg.UserSessions {
@@ -187,7 +189,8 @@ func (cs *chats) timeout(c *chat) time.Duration {
 // due returns the deadline of a chat, which is the time of its last activity plus the idle timeout.
 // It uses the event time or the stream time of that activity, whichever is later.
 func (cs *chats) due(c *chat) int64 {
-	from, timeout := max(c.last, c.touched), int64(cs.timeout(c))
+	from := max(c.last, c.touched)
+	timeout := int64(cs.timeout(c))
 	if from > math.MaxInt64-timeout {
 		return math.MaxInt64
 	}

@@ -23,7 +23,8 @@ func (t *State) MigrateFrom(old *State) {
 	t.handled.byPerson = old.handled.byPerson
 	t.names = old.names
 	t.agents = old.agents
-	t.devices, t.browsers = old.devices.WithMax(t.cfg.MaxDevices), old.browsers.WithMax(t.cfg.MaxBrowsers)
+	t.devices = old.devices.WithMax(t.cfg.MaxDevices)
+	t.browsers = old.browsers.WithMax(t.cfg.MaxBrowsers)
 	t.users.adopt(&old.users, t.pairs.Len())
 	t.days.adopt(&old.days, t.clock)
 	t.ended = old.ended

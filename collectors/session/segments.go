@@ -44,7 +44,8 @@ func (t *State) applySegment(key uint64, name string) string {
 // applyStandaloneSegment links an event that does not affect chats, such as an LLM call, to the
 // segment of its open chat.
 func (t *State) applyStandaloneSegment(f *Fact) {
-	if f.Chat == "" || f.Segment == "" && t.segments.open.Len() == 0 {
+	usesSegments := f.Segment != "" || t.segments.open.Len() > 0
+	if f.Chat == "" || !usesSegments {
 		return
 	}
 	key := t.chatKey(f.Event)

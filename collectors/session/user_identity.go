@@ -44,14 +44,18 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	if c != nil {
 		another := w.key != (table.Key{}) && w.key != c.user
 		w.key = inherit(&c.user, w.key)
-		w.device, w.browser = inherit(&c.device, device), inherit(&c.browser, browser)
+		w.device = inherit(&c.device, device)
+		w.browser = inherit(&c.browser, browser)
 		if another { // a newly identified person inherits the chat's device and browser
 			device = w.device
 			browser = w.browser
 		}
 	}
 	named := device != 0 || browser != 0
-	if w.key == (table.Key{}) || !named && (!f.Kind.Has(event.SeesUser) || w.device != 0 && w.browser != 0) {
+	incomplete := w.device == 0 || w.browser == 0
+	needsStoredNames := incomplete && f.Kind.Has(event.SeesUser)
+	needsRecord := named || needsStoredNames
+	if w.key == (table.Key{}) || !needsRecord {
 		return w
 	}
 	p, known := t.users.persons.Get(w.key)
@@ -60,8 +64,10 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	}
 	w.device = either(w.device, p.device)
 	w.browser = either(w.browser, p.browser)
-	if newD, newB := device != 0 && p.device == 0, browser != 0 && p.browser == 0; newD || newB {
-		t.rename(f, w, newD, newB)
+	newDevice := device != 0 && p.device == 0
+	newBrowser := browser != 0 && p.browser == 0
+	if newDevice || newBrowser {
+		t.rename(f, w, newDevice, newBrowser)
 	}
 	now := p
 	now.device = either(device, p.device)

@@ -153,11 +153,13 @@ type sighting struct {
 // last argument is true if the user asked for a human agent. An event that is older than the user's
 // latest activity is ignored, except that its request for a human agent is counted.
 func (u *users) see(id table.Key, g groupKey, at int64, asks bool) (s sighting) {
-	minute, hour := minuteOf(at), hourOf(at)
+	minute := minuteOf(at)
+	hour := hourOf(at)
 	v, fresh := u.known.Put(id)
 	c := &u.cohorts[g.pair]
 	if !fresh && u.expired(v) {
-		*v, fresh = user{}, true
+		*v = user{}
+		fresh = true
 	}
 	s = sighting{fresh: fresh, newHour: fresh, minute: minute, before: *v}
 	if fresh {

@@ -88,7 +88,8 @@ func (c Config) WithFingerprint(fingerprint string) Config {
 			s.field(&c).parse(value)
 		}
 	}
-	c.Changes, c.Legacy = ChangesOf(fingerprint), isLegacy(entries)
+	c.Changes = ChangesOf(fingerprint)
+	c.Legacy = isLegacy(entries)
 	return c
 }
 
@@ -97,7 +98,9 @@ func (c Config) WithFingerprint(fingerprint string) Config {
 func (c Config) ChangesFrom(previous Config) string {
 	var list []string
 	for _, s := range settings {
-		if from, to := s.field(&previous), s.field(&c); !s.live && from.String() != to.String() {
+		from := s.field(&previous)
+		to := s.field(&c)
+		if !s.live && from.String() != to.String() {
 			list = append(list, fmt.Sprintf("%s: %s -> %s", s.name, from.yaml(), to.yaml()))
 		}
 	}

@@ -26,7 +26,8 @@ const (
 // releases up to 0.1.0, in which WhatsApp was the only messenger.
 func isLegacy(entries map[string]string) bool {
 	_, hasRecontactWindow := entries["chats.recontact_window"]
-	return entries[userSessions] != "" && !hasRecontactWindow || entries[legacyEntry] != ""
+	fromOldRelease := entries[userSessions] != "" && !hasRecontactWindow
+	return fromOldRelease || entries[legacyEntry] != ""
 }
 
 // markExplicit records that the user has set a setting, so that defaults do not override it later.
@@ -116,8 +117,9 @@ func (c Config) LegacyConfig(set *collectors.Set) string {
 			if _, inLegacy := legacy.KPIs.Session.IdleTimeouts[channel]; !inLegacy && c.KPIs.Session.IdleTimeouts[channel] > 0 {
 				timeouts[channel] = c.KPIs.Session.IdleTimeout
 			}
-			sessions = sessions || slices.Contains(c.KPIs.Session.UserSessions, channel) &&
-				!slices.Contains(legacy.KPIs.Session.UserSessions, channel)
+			if slices.Contains(c.KPIs.Session.UserSessions, channel) && !slices.Contains(legacy.KPIs.Session.UserSessions, channel) {
+				sessions = true
+			}
 		}
 	}
 	var lines []string

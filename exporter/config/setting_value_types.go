@@ -190,7 +190,9 @@ func (f durationMapField) decode(n *yaml.Node) bool {
 	// Drop names that are not normalized, because no event can match them. Also drop names such as
 	// "FAX" if the lower-case entry has the same duration.
 	maps.DeleteFunc(found, func(name string, v time.Duration) bool {
-		return name != event.Normalize(name) || name != strings.ToLower(name) && v == found[strings.ToLower(name)]
+		lower := strings.ToLower(name)
+		redundant := name != lower && v == found[lower]
+		return name != event.Normalize(name) || redundant
 	})
 	maps.Copy(f.m, found)
 	return true

@@ -13,7 +13,10 @@ type labelCache struct {
 
 // start resets the cache for a new family.
 func (p *labelCache) start(labels int, write func(dst []byte, label int, id uint32) []byte) {
-	p.write, p.b, p.ends, p.ids = write, p.b[:0], slices.Grow(p.ends[:0], labels)[:labels], nil
+	p.write = write
+	p.b = p.b[:0]
+	p.ends = slices.Grow(p.ends[:0], labels)[:labels]
+	p.ids = nil
 }
 
 // encode returns the encoded labels for the given value IDs. The result is valid until the next

@@ -83,7 +83,8 @@ func (w *protobufEncoder) series(i uint32) (labels []byte, length, value int) {
 	switch w.family.def.Type {
 	case metric.TypeCounter:
 		if origin != w.origin {
-			w.origin, w.created = origin, appendTime(w.created[:0], counterCreated, origin.start)
+			w.origin = origin
+			w.created = appendTime(w.created[:0], counterCreated, origin.start)
 		}
 		value = sizeOfScalar + len(w.created)
 	case metric.TypeGauge:

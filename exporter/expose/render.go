@@ -45,7 +45,8 @@ type responseWriter struct {
 // own metrics cannot be encoded.
 func (c *Snapshot) Render(to io.Writer, p Options) error {
 	w := &responseWriter{Writer: bufio.NewWriterSize(to, 32<<10), since: p.Since}
-	format, encoder := p.Format.FormatType(), expfmt.NewEncoder(w, p.Format)
+	format := p.Format.FormatType()
+	encoder := expfmt.NewEncoder(w, p.Format)
 	render := (*Snapshot).text
 	switch format {
 	case expfmt.TypeOpenMetrics:

@@ -77,7 +77,9 @@ type origin struct {
 // zero. The second kind is already in the Set's first snapshot and may have been scraped before a
 // restart.
 func (l *Layout) originOf(start int64) origin {
-	if start == 0 || l.copies == l.previousCopies && (l.LastScrapeTime == 0 || start <= l.LastScrapeTime) {
+	startedAfterScrape := l.LastScrapeTime != 0 && start > l.LastScrapeTime
+	maybeScraped := l.copies == l.previousCopies && !startedAfterScrape
+	if start == 0 || maybeScraped {
 		return origin{start: start}
 	}
 	return origin{start, l.copies + 1}
@@ -232,7 +234,10 @@ func (l *Layout) Intern() {
 
 // Hide removes all KPIs from a Snapshot. It is used instead of Copy and Finish while the engine
 // withholds KPIs.
-func (l *Layout) Hide(c *Snapshot) { c.Copy, c.families = l.copies, c.families[:0] }
+func (l *Layout) Hide(c *Snapshot) {
+	c.Copy = l.copies
+	c.families = c.families[:0]
+}
 
 // Finish completes a Snapshot for which Copy returned true, by sorting its series by their labels.
 // It may run while events are being applied.

@@ -30,7 +30,8 @@ func (f snapshotFamily) Def() *metric.Def { return f.def }
 func (f snapshotFamily) Len() int         { return len(f.order) }
 
 func (f snapshotFamily) Labels(dst []string, i int) []string {
-	at, ownLabels := len(dst), len(f.def.Labels)
+	at := len(dst)
+	ownLabels := len(f.def.Labels)
 	dst = append(dst, make([]string, ownLabels)...)
 	ids, _ := f.row(uint32(i))
 	for k, id := range ids {

@@ -48,7 +48,8 @@ var helpEscaper = strings.NewReplacer(`\`, `\\`, "\n", `\n`)
 
 // header returns the HELP and TYPE lines of a metric.
 func (f textFormat) header(d *metric.Def) string {
-	name, help := d.Name, helpEscaper.Replace(d.Help)
+	name := d.Name
+	help := helpEscaper.Replace(d.Help)
 	if f.openMetrics {
 		help = escaper.Replace(d.Help)
 		if d.Type == metric.TypeCounter {
@@ -59,7 +60,8 @@ func (f textFormat) header(d *metric.Def) string {
 }
 
 func (f textFormat) histograms(w *responseWriter, n *familyValues) error {
-	before, end := "{", " "
+	before := "{"
+	end := " "
 	if len(n.names) > 0 {
 		before = `",`
 		end = `"} `

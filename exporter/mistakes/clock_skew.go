@@ -112,7 +112,8 @@ func (s *botSkew) add(chatHash uint32, stored int64) {
 	if chatHash != 0 {
 		s.suspicious++
 	}
-	*oldest, s.lastEvent = chatHash, stored
+	*oldest = chatHash
+	s.lastEvent = stored
 	s.events++
 }
 

@@ -30,7 +30,8 @@ const (
 	activeWindow        = 10 * time.Minute // a chat is active if the user wrote within this time
 	minInterleavedChats = 8                // active chats between which one user ID switches back and forth
 	minActiveChats      = 20               // active chats of one user ID, even if they follow each other
-	minDominantChats    = 25               // chats of one user ID, if they are half of the sample within a day, or 90% in any period
+	minDominantChats    = 25               // chats of one user ID, if they are half of the sample within a day, or minDominantPercent
+	minDominantPercent  = 90               // share of the sample that one user ID has, in any period
 	minChatUsers        = 10               // users in one chat, if that chat has most of the user messages
 	minMessageChats     = 5                // chats that have the same suspicious message ID
 )
@@ -159,7 +160,9 @@ func (s *sample) find(id uint64, at int64) int {
 	if s.size == sampleSize && within(at, s.chats[i].added, minHold) {
 		return -1
 	}
-	s.ids[i], s.users[i], s.chats[i] = id, 0, chat{added: at, firstTurn: s.userMessages}
+	s.ids[i] = id
+	s.users[i] = 0
+	s.chats[i] = chat{added: at, firstTurn: s.userMessages}
 	s.size = max(s.size, i+1)
 	s.next = (i + 1) % sampleSize
 	return i
@@ -186,9 +189,12 @@ func (s *sample) observeUser(i int, user uint64, at int64) Problems {
 		if within(at, s.chats[j].userWrote, 24*time.Hour) {
 			today++
 		}
-		if o := &s.chats[j]; j != i && within(at, o.userWrote, activeWindow) {
+		o := &s.chats[j]
+		if j != i && within(at, o.userWrote, activeWindow) {
 			active++
-			c.interleaved = c.interleaved || resumed && o.lastTurn > previousTurn
+			if resumed && o.lastTurn > previousTurn {
+				c.interleaved = true
+			}
 			if o.interleaved {
 				interleaved++
 			}
@@ -197,8 +203,9 @@ func (s *sample) observeUser(i int, user uint64, at int64) Problems {
 	if c.interleaved {
 		interleaved++
 	}
-	dominant := today >= minDominantChats && 2*today > s.size || total >= minDominantChats && 10*total >= 9*s.size
-	if dominant || interleaved >= minInterleavedChats || active+1 >= minActiveChats {
+	dominatesDay := today >= minDominantChats && 2*today > s.size
+	dominatesSample := total >= minDominantChats && 100*total >= minDominantPercent*s.size
+	if dominatesDay || dominatesSample || interleaved >= minInterleavedChats || active+1 >= minActiveChats {
 		return SharedUser
 	}
 	return 0
@@ -237,7 +244,8 @@ func (s *sample) observeMessage(i int, sender event.Sender, message uint64, word
 			chats++
 		}
 	}
-	if chats >= minMessageChats && (word || 3*chats > s.size) {
+	convincing := word || 3*chats > s.size
+	if chats >= minMessageChats && convincing {
 		return SharedMessage
 	}
 	return 0

@@ -113,7 +113,9 @@ func classifyID(value string, suspect placeholders) IDProblem {
 		return 0
 	}
 	// Every missing value starts with n, u or a character other than a letter. Most names of bots and channels do not.
-	if c := value[0] | 0x20; suspect == missingValues && c >= 'a' && c <= 'z' && c != 'n' && c != 'u' && value[len(value)-1] != '}' {
+	first := value[0] | 0x20 // in lower case
+	ordinaryStart := first >= 'a' && first <= 'z' && first != 'n' && first != 'u'
+	if suspect == missingValues && ordinaryStart && value[len(value)-1] != '}' {
 		return 0
 	}
 	if value == "-1" && suspect == standInIDs {
@@ -179,13 +181,17 @@ func isStandIn(word []byte) bool {
 // isTemplate reports whether value is a variable reference or a format verb, such as {user_id},
 // <user id>, $USER_ID, %USER% or %s.
 func isTemplate(value string) bool {
-	switch first, last := value[0], value[len(value)-1]; {
+	first := value[0]
+	last := value[len(value)-1]
+	switch {
 	case first == '$': // mixed case is a random ID, as in Matrix
 		return !strings.ContainsFunc(value, unicode.IsLower) || !strings.ContainsFunc(value, unicode.IsUpper)
 	case first == '%':
 		return true
+	case first == '<' && last == '>':
+		return true
 	default:
-		return first == '<' && last == '>' || last == '}' && strings.Contains(value, "{")
+		return last == '}' && strings.Contains(value, "{")
 	}
 }
 
@@ -198,10 +204,10 @@ func looksLikeText(value string) bool {
 		i++
 	}
 	if i == len(value) {
-		return i > 0 && (value[i-1] == '.' || value[i-1] == '!' || value[i-1] == '?') &&
-			!strings.ContainsFunc(strings.TrimRight(value, ".!?"), func(r rune) bool { return !unicode.IsLetter(r) && r != '\'' })
+		return isOneWordSentence(value)
 	}
-	words, numbers := 0, 0
+	words := 0
+	numbers := 0
 	for token := range strings.SplitSeq(value, " ") {
 		if strings.ContainsFunc(token, unicode.IsDigit) {
 			numbers++
@@ -221,4 +227,17 @@ func looksLikeText(value string) bool {
 	}
 	const minSentenceLetters = 5
 	return letters >= minSentenceLetters && !strings.ContainsAny(value, "-_:/|#")
+}
+
+// isOneWordSentence reports whether value is a word that ends like a sentence, such as "Thanks!".
+func isOneWordSentence(value string) bool {
+	if value == "" {
+		return false
+	}
+	switch value[len(value)-1] {
+	case '.', '!', '?':
+		word := strings.TrimRight(value, ".!?")
+		return !strings.ContainsFunc(word, func(r rune) bool { return !unicode.IsLetter(r) && r != '\'' })
+	}
+	return false
 }

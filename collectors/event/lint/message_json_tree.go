@@ -151,11 +151,12 @@ func (m message) ignoredFields(k event.Kind) (hints []Finding) {
 			default:
 				i := slices.IndexFunc(ofKind, func(name string) bool { return object[name] == nil && spelling.Similar(key, name) })
 				wrong, wellKnown := event.LookupMisnamed(k, key)
+				hasCorrectField := wrong.Field != "" && object[wrong.Field] != nil
 				if i >= 0 {
 					hints = append(hints, Finding{
 						Field: path, Text: fmt.Sprintf("is unknown and ignored; did you mean %s?", ofKind[i]), Strict: isStrictField(ofKind[i]),
 					})
-				} else if wellKnown && in == "data" && (wrong.Field == "" || object[wrong.Field] == nil) {
+				} else if wellKnown && in == "data" && !hasCorrectField {
 					hints = append(hints, MisnamedFinding(wrong))
 				}
 			}

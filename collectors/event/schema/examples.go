@@ -39,7 +39,8 @@ func example(k event.Kind) []byte {
 		}
 		e.ID = "01K6Z3F8Q2-" + string(rune('a'+i))
 		e.Source = "/bots/shop"
-		e.Time, e.HasTime = 1772442000e9+int64(i)*8_250_000_000, true // 2026-03-02 09:00 UTC, a Monday
+		e.HasTime = true
+		e.Time = 1772442000e9 + int64(i)*8_250_000_000 // 2026-03-02 09:00 UTC, a Monday
 		e.Bot = "shop"
 		e.Channel = "web"
 		e.Chat = "c-20260302-17"

@@ -76,7 +76,11 @@ func properties(k event.Kind, in string, include func(*event.Field) bool) []prop
 	var list []property
 	fields := event.Fields()
 	for i := range fields {
-		if f := &fields[i]; f.In == in && f.On(k) && (include == nil || include(f)) {
+		f := &fields[i]
+		if f.In != in || !f.On(k) {
+			continue
+		}
+		if include == nil || include(f) {
 			ts, py := typesOf(f)
 			list = append(list, property{f.Name, f.Doc, f.Required(k), ts, py})
 		}

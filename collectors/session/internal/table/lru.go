@@ -92,7 +92,9 @@ func (l *LRU[V]) Reset() { *l = LRU[V]{} }
 // Freeze takes a snapshot and returns a function that writes it, oldest value first. The function
 // may run while the table is modified.
 func (l *LRU[V]) Freeze(put func(*codec.Writer, *V)) func(*codec.Writer) {
-	n, first, at := l.Len(), l.oldest, l.keyed.slab.snapshot()
+	n := l.Len()
+	first := l.oldest
+	at := l.keyed.slab.snapshot()
 	return func(w *codec.Writer) {
 		w.Uint(uint64(n))
 		for i := first; i != 0; {
@@ -112,7 +114,8 @@ func (l *LRU[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 	for range r.Len(9) {
 		k := r.Word()
 		at := r.Int()
-		if r.Err() != nil || l.Len() == MaxKeyed || l.keyed.Get(k) != 0 || l.newest != 0 && at < l.keyed.At(l.newest).at {
+		outOfOrder := l.newest != 0 && at < l.keyed.At(l.newest).at
+		if r.Err() != nil || l.Len() == MaxKeyed || l.keyed.Get(k) != 0 || outOfOrder {
 			r.Fail()
 			return
 		}
