@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -138,8 +139,8 @@ func (e *Engine) statusLocked() Status {
 	s.FirstMessageTime = e.firstMessageTime()
 	s.Samples = e.set.Samples()
 	s.LastEvent = e.history.lastEvent.Time
-	s.DoubleCounted = e.mistakes.DoubleCounted(e.set.Clock())
-	s.ClockWarnings = e.mistakes.ClockWarnings(e.set.Clock())
+	s.DoubleCounted = e.mistakes.Bots(mistakes.CountedTwice, e.set.Clock())
+	s.ClockWarnings = e.mistakes.Warnings(mistakes.Timestamps, e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
 	s.CheckpointFailed = e.checkpointer.unsaved.Load()
 	return s

@@ -22,5 +22,5 @@ func (e *Engine) BotProblems() map[string][]string {
 func (e *Engine) EventMistakes() []string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return e.mistakes.FieldWarnings(e.set.Clock())
+	return e.mistakes.Warnings(mistakes.EventFields, e.set.Clock())
 }

@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 )
 
 const (
@@ -26,10 +25,9 @@ const (
 	// with a wrong clock can send most of the events of a quiet bot.
 	minSkewedPercent = 20
 	minSkewedChats   = 5
-	// skewWarningTTL is how long the status page warns about a bot after its last suspicious event.
-	skewWarningTTL = time.Hour
-	maxSkewedBots  = 1000           // maximum number of bots whose timestamps are tracked
-	skewIdleTime   = 24 * time.Hour // time without events after which a bot gives up its place to another bot
+
+	maxSkewedBots = 1000           // maximum number of bots whose timestamps are tracked
+	skewIdleTime  = 24 * time.Hour // time without events after which a bot gives up its place to another bot
 )
 
 // PastChatsAdvice is the advice for someone who sends old events in order to see their history. The exporter cannot count events in the
@@ -37,14 +35,9 @@ const (
 const PastChatsAdvice = "to analyze past chats, run bot-exporter report FILE or bot-exporter backfill FILE instead of sending them " +
 	"as events (see deploy/docs/tutorials/analyze-chat-logs.md)"
 
-// clockSkewDetector finds bots for which a meaningful share of the recent events has implausible
-// timestamps. It is not saved in checkpoints.
-type clockSkewDetector struct {
-	bots bounded.Map[string, *botSkew]
-}
-
 // botSkew describes the timestamps of one bot's recent events.
 type botSkew struct {
+	bot string
 	// recent is a ring buffer with an element for each event. The element is 0 if the event was
 	// timely, and a hash of its chat ID if it was suspicious.
 	recent     [skewWindow]uint32
@@ -57,18 +50,17 @@ type botSkew struct {
 	// outOfBounds is true if the last suspicious timestamp was further off than the time.max_past or
 	// time.max_future setting allows. Such an event is counted at the time when the broker stored it.
 	outOfBounds bool
+	warned      bool // the last result of needsWarning
 }
 
-var chatHashSeed = maphash.MakeSeed()
-
-// observe checks whether a counted event's timestamp is suspiciously far from the time at which the
+// checkClock checks whether a counted event's timestamp is suspiciously far from the time at which the
 // broker stored the event. The last two arguments are the largest allowed differences, from the
 // settings time.max_past and time.max_future.
-func (c *clockSkewDetector) observe(e *event.Event, stored int64, past, future time.Duration) {
+func (d *Detector) checkClock(e *event.Event, stored int64, past, future time.Duration) {
 	if !e.HasTime {
 		return
 	}
-	skew := c.track(e.Bot, stored)
+	skew := d.clockOf(e.Bot, stored)
 	if skew == nil {
 		return
 	}
@@ -76,9 +68,13 @@ func (c *clockSkewDetector) observe(e *event.Event, stored int64, past, future t
 	outOfBounds := age > past || age < -future
 	if !outOfBounds && age < lateThreshold {
 		skew.add(0, stored)
+		if skew.warned {
+			d.updateClockWarning(skew)
+		}
 		return
 	}
-	if skew.expired(stored) && skew.lastEvent > skew.stored {
+	expired := stored-skew.stored >= int64(warningTTL)
+	if expired && skew.lastEvent > skew.stored {
 		// The bot has recovered, so its old events must not let a single device revive the warning.
 		skew.recent = [skewWindow]uint32{}
 		skew.suspicious = 0
@@ -87,19 +83,33 @@ func (c *clockSkewDetector) observe(e *event.Event, stored int64, past, future t
 	skew.stored = stored
 	skew.age = age
 	skew.outOfBounds = outOfBounds
+	d.updateClockWarning(skew)
 }
 
-// track returns the state of a bot, or nil if too many other bots are active.
-func (c *clockSkewDetector) track(bot string, now int64) *botSkew {
-	if skew, ok := c.bots.Get(bot); ok {
+// updateClockWarning raises or withdraws the warning about a bot's clock.
+func (d *Detector) updateClockWarning(skew *botSkew) {
+	key := warningKey{bot: skew.bot}
+	skew.warned = skew.needsWarning()
+	if !skew.warned {
+		d.warnings[Timestamps].Delete(key)
+		return
+	}
+	if w := d.warnings.raise(Timestamps, key, skew.stored); w != nil {
+		w.text = skew.describe
+	}
+}
+
+// clockOf returns the state of a bot, or nil if too many other bots are active.
+func (d *Detector) clockOf(bot string, now int64) *botSkew {
+	if skew, ok := d.clocks.Get(bot); ok {
 		return skew
 	}
 	isIdle := func(s *botSkew) bool { return now-s.lastEvent >= int64(skewIdleTime) }
-	if !c.bots.MakeRoom(maxSkewedBots, isIdle) {
+	if !d.clocks.MakeRoom(maxSkewedBots, isIdle) {
 		return nil
 	}
-	skew := &botSkew{}
-	c.bots.Put(strings.Clone(bot), skew, maxSkewedBots)
+	skew := &botSkew{bot: strings.Clone(bot)}
+	d.clocks.Put(skew.bot, skew, maxSkewedBots)
 	return skew
 }
 
@@ -117,12 +127,10 @@ func (s *botSkew) add(chatHash uint32, stored int64) {
 	s.events++
 }
 
-func (s *botSkew) expired(now int64) bool { return now-s.stored >= int64(skewWarningTTL) }
-
 // needsWarning reports whether enough of the bot's recent events are suspicious.
-func (s *botSkew) needsWarning(now int64) bool {
+func (s *botSkew) needsWarning() bool {
 	examined := int(min(s.events, skewWindow))
-	if s.expired(now) || 100*s.suspicious < minSkewedPercent*examined {
+	if 100*s.suspicious < minSkewedPercent*examined {
 		return false
 	}
 	if s.suspicious == examined {
@@ -137,36 +145,21 @@ func (s *botSkew) needsWarning(now int64) bool {
 	return len(chats) == minSkewedChats && s.suspicious >= minConsecutiveLate
 }
 
-// skewedBots returns the sorted names of the bots that need a warning.
-func (c *clockSkewDetector) skewedBots(now int64) (bots []string) {
-	for bot, skew := range c.bots.All() {
-		if skew.needsWarning(now) {
-			bots = append(bots, bot)
-		}
+// describe returns the text of the warning.
+func (s *botSkew) describe() string {
+	direction := "past"
+	if s.age < 0 {
+		direction = "future"
 	}
-	slices.Sort(bots)
-	return bots
-}
-
-// warnings returns a warning for each bot that has recently sent enough events with implausible
-// timestamps.
-func (c *clockSkewDetector) warnings(now int64) (warnings []string) {
-	for _, bot := range c.skewedBots(now) {
-		skew := c.bots.Peek(bot)
-		text := fmt.Sprintf("Events from bot %s have timestamps about %s in the past", bot, formatApproximate(skew.age))
-		if skew.age < 0 {
-			text = fmt.Sprintf("Events from bot %s have timestamps about %s in the future", bot, formatApproximate(skew.age.Abs()))
-		}
-		if skew.outOfBounds {
-			text += ", so they are counted at the time they were received"
-		}
-		text += ". Check the bot's clock and time zone"
-		if skew.age > 0 {
-			text += ". If you want " + PastChatsAdvice
-		}
-		warnings = append(warnings, text)
+	text := fmt.Sprintf("Events from bot %s have timestamps about %s in the %s", s.bot, formatApproximate(s.age.Abs()), direction)
+	if s.outOfBounds {
+		text += ", so they are counted at the time they were received"
 	}
-	return warnings
+	text += ". Check the bot's clock and time zone"
+	if s.age > 0 {
+		text += ". If you want " + PastChatsAdvice
+	}
+	return text
 }
 
 // formatApproximate formats d as a rounded number of days, hours or minutes.

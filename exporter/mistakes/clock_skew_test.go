@@ -17,40 +17,43 @@ import (
 func TestClockSkewIsReportedPerBot(t *testing.T) {
 	const past, future = 24 * time.Hour, 5 * time.Minute
 	now := time.Unix(1_800_000_000, 0)
-	var c clockSkewDetector
+	var c Detector
 	observe := func(bot string, times int, late time.Duration) {
 		for range times {
-			c.observe(&event.Event{Bot: bot, Time: now.Add(-late).UnixNano(), HasTime: true}, now.UnixNano(), past, future)
+			c.checkClock(&event.Event{Bot: bot, Time: now.Add(-late).UnixNano(), HasTime: true}, now.UnixNano(), past, future)
 		}
 	}
 	observe("phone", 3, 2*time.Hour)
 	observe("phone", 1, time.Second)
-	observe("phone", minConsecutiveLate-1, 2*time.Hour)
-	observe("zone", minConsecutiveLate, 2*time.Hour)
+	observe("phone", 10-1, 2*time.Hour)
+	observe("zone", 10, 2*time.Hour)
 	observe("mixed", 1, 1000*time.Hour)
 	observe("mixed", 5, time.Second)
 	observe("old", 1, 1000*time.Hour)
 	observe("ahead", 1, -61*time.Minute)
-	c.observe(&event.Event{Bot: "none"}, now.UnixNano(), past, future)
+	c.checkClock(&event.Event{Bot: "none"}, now.UnixNano(), past, future)
 	require.Equal(t, []string{
 		"Events from bot ahead have timestamps about 61 minutes in the future, so they are counted at the time they were received. Check the bot's clock and time zone",
 		"Events from bot old have timestamps about 42 days in the past, so they are counted at the time they were received. Check the bot's clock and time zone. If you want " + PastChatsAdvice,
 		"Events from bot zone have timestamps about 2 hours in the past. Check the bot's clock and time zone. If you want " + PastChatsAdvice,
-	}, c.warnings(now.UnixNano()))
+	}, c.Warnings(Timestamps, now.UnixNano()))
 	observe("zone", 1, time.Second)
-	require.Len(t, c.warnings(now.UnixNano()), 2)
-	require.Len(t, c.warnings(now.Add(skewWarningTTL-1).UnixNano()), 2)
-	require.Empty(t, c.warnings(now.Add(skewWarningTTL).UnixNano()))
+	require.Len(t, c.Warnings(Timestamps, now.UnixNano()), 2)
+	require.Len(t, c.Warnings(Timestamps, now.Add(time.Hour-1).UnixNano()), 2)
+	require.Empty(t, c.Warnings(Timestamps, now.Add(time.Hour).UnixNano()))
 	for i := range 2 * maxSkewedBots {
 		observe(fmt.Sprint("bot", i), 1, 48*time.Hour)
 	}
 	observe("old", 1, 25*time.Hour)
-	require.Equal(t, maxSkewedBots, c.bots.Len(), "the number of tracked bots is limited")
-	warnings := c.warnings(now.UnixNano())
+	require.Equal(t, 1000, c.clocks.Len(), "the number of tracked bots is limited")
+	warnings := c.Warnings(Timestamps, now.UnixNano())
+	require.Len(t, warnings, 100)
 	require.Contains(t, warnings[len(warnings)-1], "Events from bot old have timestamps about 25 hours in the past, so they are counted at")
-	now = now.Add(skewIdleTime)
+	now = now.Add(24*time.Hour - 1)
+	observe("early", 1, 48*time.Hour)
+	now = now.Add(1)
 	observe("new", 1, 48*time.Hour)
-	require.Equal(t, []string{"new"}, c.skewedBots(now.UnixNano()), "idle bots make room")
+	require.Equal(t, []string{"new"}, c.Bots(Timestamps, now.UnixNano()), "idle bots make room")
 	for late, text := range map[time.Duration]string{
 		time.Minute: "1 minute", 61 * time.Minute: "61 minutes", 89 * time.Minute: "89 minutes", 90 * time.Minute: "2 hours", 47 * time.Hour: "47 hours", 48 * time.Hour: "2 days",
 		180 * time.Hour: "8 days",
@@ -64,15 +67,15 @@ func TestClockSkewIsReportedPerBot(t *testing.T) {
 // the time.max_future setting allows.
 func TestClockSkewThresholds(t *testing.T) {
 	const past, future = 24 * time.Hour, 5 * time.Minute
-	for late, want := range map[time.Duration]bool{lateThreshold - 1: false, lateThreshold: true, past: true, -future: false, -future - 1: true} {
+	for late, want := range map[time.Duration]bool{time.Hour - 1: false, time.Hour: true, past: true, -future: false, -future - 1: true} {
 		t.Run(late.String(), func(t *testing.T) {
-			var c clockSkewDetector
-			for range minConsecutiveLate {
-				c.observe(&event.Event{Bot: "b", Time: int64(1e18) - int64(late), HasTime: true}, 1e18, past, future)
+			var c Detector
+			for range 10 {
+				c.checkClock(&event.Event{Bot: "b", Time: int64(1e18) - int64(late), HasTime: true}, 1e18, past, future)
 			}
-			require.Equal(t, want, c.warnings(1e18) != nil)
+			require.Equal(t, want, c.Warnings(Timestamps, 1e18) != nil)
 			if want {
-				require.Equal(t, late < 0, strings.Contains(c.warnings(1e18)[0], "counted at the time they were received"))
+				require.Equal(t, late < 0, strings.Contains(c.Warnings(Timestamps, 1e18)[0], "counted at the time they were received"))
 			}
 		})
 	}
@@ -80,7 +83,7 @@ func TestClockSkewThresholds(t *testing.T) {
 
 // skewedChats feeds a detector with the chats of one bot, one chat after the other.
 type skewedChats struct {
-	clockSkewDetector
+	Detector
 	now   int64
 	chats int
 }
@@ -91,8 +94,8 @@ func (s *skewedChats) send(events int, skew time.Duration) (warned bool) {
 	for range events {
 		s.now += int64(time.Second)
 		e := event.Event{Bot: "shop", Chat: fmt.Sprint(s.chats), Time: s.now + int64(skew), HasTime: true}
-		s.observe(&e, s.now, 24*time.Hour, 5*time.Minute)
-		warned = warned || s.warnings(s.now) != nil
+		s.checkClock(&e, s.now, 24*time.Hour, 5*time.Minute)
+		warned = warned || s.Warnings(Timestamps, s.now) != nil
 	}
 	return warned
 }
@@ -100,7 +103,11 @@ func (s *skewedChats) send(events int, skew time.Duration) (warned bool) {
 func TestFewWrongDeviceClocksCauseNoWarning(t *testing.T) {
 	s, random := skewedChats{now: 1e18}, rand.New(rand.NewPCG(1, 2))
 	s.send(1, 0)
-	for range 20_000 {
+	chats := 20_000
+	if testing.Short() {
+		chats = 2000
+	}
+	for range chats {
 		var skew time.Duration
 		if random.Float64() < 0.002 {
 			skew = []time.Duration{7 * time.Minute, -22 * time.Hour, -1000 * time.Hour}[random.IntN(3)]
@@ -122,12 +129,12 @@ func TestClockWarningFollowsTheShareOfRecentEvents(t *testing.T) {
 	t.Run("timely events clear the warning", func(t *testing.T) {
 		s := broken(t)
 		s.send(160, 0)
-		require.Len(t, s.warnings(s.now), 1)
+		require.Len(t, s.Warnings(Timestamps, s.now), 1)
 		require.False(t, s.send(1, 0))
 	})
 	t.Run("one device does not revive an expired warning", func(t *testing.T) {
 		s := broken(t)
-		s.now += int64(skewWarningTTL)
+		s.now += int64(time.Hour)
 		require.False(t, s.send(1, 0))
 		require.False(t, s.send(8, 2*time.Hour))
 	})
@@ -137,12 +144,12 @@ func TestClockWarningFollowsTheShareOfRecentEvents(t *testing.T) {
 			s.send(8, 2*time.Hour)
 			s.send(16, 0)
 		}
-		require.Len(t, s.warnings(s.now), 1)
+		require.Len(t, s.Warnings(Timestamps, s.now), 1)
 	})
 	t.Run("a quiet bot is always wrong", func(t *testing.T) {
 		s := skewedChats{now: 1e18}
 		for range 3 {
-			s.now += int64(2 * skewWarningTTL)
+			s.now += int64(2 * time.Hour)
 			require.True(t, s.send(1, 2*time.Hour))
 		}
 	})

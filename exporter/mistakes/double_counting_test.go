@@ -14,27 +14,22 @@ import (
 
 // Hash collisions between chats cause no warnings, and the number of tracked bots is limited.
 func TestDoubleCountDetectorIsBoundedWithoutFalsePositives(t *testing.T) {
-	var d doubleCountDetector
-	log := slog.New(slog.DiscardHandler)
+	d := NewDetector(slog.New(slog.DiscardHandler))
 	observe := func(source, bot string, chat int) {
-		d.observe(&event.Event{Source: source, Bot: bot, Chat: strconv.Itoa(chat)}, 1, log)
+		d.checkDoubleCounting(&event.Event{Source: source, Bot: bot, Chat: strconv.Itoa(chat)}, 1)
 	}
 	for i := range 4 * trackedChats {
 		observe([]string{TraceSourcePrefix + "shop", "/shop"}[i%2], "shop", i)
 	}
-	require.Empty(t, d.recentBots(1))
-	for i := range 2 * maxDoubleCountedBots {
+	require.Empty(t, d.Bots(CountedTwice, 1))
+	for i := range 2 * maxWarnings {
 		observe(TraceSourcePrefix+"x", fmt.Sprint("bot", i), 1)
 		observe("/x", fmt.Sprint("bot", i), 1)
 	}
-	require.Len(t, d.recentBots(1), maxDoubleCountedBots)
+	require.Len(t, d.Bots(CountedTwice, 1), maxWarnings)
 
-	later := 1 + int64(doubleCountWarningTTL)
-	d.observe(&event.Event{Source: TraceSourcePrefix + "x", Bot: "new"}, later, log)
-	d.observe(&event.Event{Source: "/x", Bot: "new"}, later, log)
-	require.Equal(t, []string{"new"}, d.recentBots(later), "expired warnings make room")
-}
-
-func TestDoubleCountWarningLastsAnHour(t *testing.T) {
-	require.Equal(t, time.Hour, doubleCountWarningTTL)
+	later := 1 + int64(time.Hour)
+	d.checkDoubleCounting(&event.Event{Source: TraceSourcePrefix + "x", Bot: "new"}, later)
+	d.checkDoubleCounting(&event.Event{Source: "/x", Bot: "new"}, later)
+	require.Equal(t, []string{"new"}, d.Bots(CountedTwice, later), "expired warnings make room")
 }

@@ -11,25 +11,25 @@ import (
 )
 
 func TestMistakeWarningsAreLimitedAndExpire(t *testing.T) {
-	const start, ttl = int64(1e18), int64(mistakeTTL)
-	var d mistakeDetector
+	const start, ttl = int64(1e18), int64(time.Hour)
+	var d Detector
 	observe := func(bot string, stored int64) {
-		d.observe(&event.Event{Kind: event.ChatStarted, Bot: bot, Chat: "c-1", User: "guest"}, nil, stored)
+		d.checkFields(&event.Event{Kind: event.ChatStarted, Bot: bot, Chat: "c-1", User: "guest"}, nil, stored)
 	}
-	for i := range 2 * maxMistakes {
+	for i := range 2 * maxWarnings {
 		observe(fmt.Sprint("bot", i), start)
 	}
 	observe("bot7", start+1)
-	require.Len(t, d.warnings(start+ttl-1), maxMistakes)
-	require.Len(t, d.warnings(start+ttl), 1, "only the mistake that was repeated remains")
+	require.Len(t, d.Warnings(EventFields, start+ttl-1), maxWarnings)
+	require.Len(t, d.Warnings(EventFields, start+ttl), 1, "only the mistake that was repeated remains")
 	observe("new", start+ttl)
-	require.Equal(t, 2, d.found.Len(), "expired mistakes make room")
-	require.Empty(t, d.warnings(start+2*ttl))
+	require.Equal(t, 2, d.warnings[EventFields].Len(), "expired mistakes make room")
+	require.Empty(t, d.Warnings(EventFields, start+2*ttl))
 }
 
-// observeMessages returns a function that passes the next message of a series of chats to a mistakeDetector.
+// observeMessages returns a function that passes the next message of a series of chats to a Detector.
 func observeMessages(user func(chat int) string, misnamed []event.Misnamed) (next func()) {
-	var d mistakeDetector
+	var d Detector
 	events := make([]event.Event, 1000)
 	for i := range events {
 		events[i] = event.Event{Kind: [...]event.Kind{event.MessageUser, event.MessageBot}[i%2], Bot: "shop", Channel: "web",
@@ -37,7 +37,7 @@ func observeMessages(user func(chat int) string, misnamed []event.Misnamed) (nex
 	}
 	n := 0
 	return func() {
-		d.observe(&events[n%len(events)], misnamed, int64(n)*int64(time.Second))
+		d.checkFields(&events[n%len(events)], misnamed, int64(n)*int64(time.Second))
 		n++
 	}
 }

@@ -5,65 +5,37 @@
 package mistakes
 
 import (
+	"hash/maphash"
 	"log/slog"
-	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/bounded"
+	"github.com/bot-exporter/bot-exporter/exporter/sharedid"
 )
 
 // Detector examines events and keeps the warnings about them. It is not safe for concurrent use.
 type Detector struct {
-	log          *slog.Logger
-	doubleCounts doubleCountDetector
-	clockSkew    clockSkewDetector
-	fields       mistakeDetector
+	log      *slog.Logger
+	warnings warningTable
+
+	clocks bounded.Map[string, *botSkew] // keyed by bot
+	chats  []chatSources                 // hash table of recent chats; on a collision, the newer chat replaces the older chat
+	shared sharedid.Detector
+	badIDs []lint.BadID // scratch space
 }
+
+var chatHashSeed = maphash.MakeSeed()
 
 // NewDetector returns a Detector without warnings.
 func NewDetector(log *slog.Logger) *Detector { return &Detector{log: log} }
 
 // Observe examines an event that was counted with the given settings. It does not retain its arguments.
 func (d *Detector) Observe(e *event.Event, misnamed []event.Misnamed, stored int64, cfg *session.Config) {
-	d.clockSkew.observe(e, stored, cfg.MaxPast, cfg.MaxFuture)
-	d.fields.observe(e, misnamed, stored)
+	d.checkClock(e, stored, cfg.MaxPast, cfg.MaxFuture)
+	d.checkFields(e, misnamed, stored)
 	if e.Kind == event.MessageUser {
-		d.doubleCounts.observe(e, stored, d.log)
+		d.checkDoubleCounting(e, stored)
 	}
-}
-
-// ObserveRejected looks for the cause of a rejection.
-func (d *Detector) ObserveRejected(r *event.Reject, misnamed []event.Misnamed, stored int64) {
-	d.fields.observeRejected(r, misnamed, stored)
-}
-
-// DoubleCounted returns the bots whose messages have recently been counted twice.
-func (d *Detector) DoubleCounted(now int64) []string { return d.doubleCounts.recentBots(now) }
-
-// ClockWarnings returns the current warnings about timestamps.
-func (d *Detector) ClockWarnings(now int64) []string { return d.clockSkew.warnings(now) }
-
-// FieldWarnings returns the current warnings about IDs and field names.
-func (d *Detector) FieldWarnings(now int64) []string { return d.fields.warnings(now) }
-
-// ByBot returns, by bot name, short descriptions of the current warnings.
-func (d *Detector) ByBot(now int64) map[string][]string {
-	problems := map[string][]string{}
-	add := func(bot, problem string) {
-		if !slices.Contains(problems[bot], problem) {
-			problems[bot] = append(problems[bot], problem)
-		}
-	}
-	for _, bot := range d.doubleCounts.recentBots(now) {
-		add(bot, "Counted twice")
-	}
-	for _, bot := range d.clockSkew.skewedBots(now) {
-		add(bot, "Timestamps")
-	}
-	for key, m := range d.fields.found.All() {
-		if key.bot != "" && !m.expired(now) {
-			add(key.bot, "Event fields")
-		}
-	}
-	return problems
 }
