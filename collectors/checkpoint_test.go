@@ -43,7 +43,14 @@ func (f *replayer) applyAll(lines [][]byte) {
 // requireSameState checks that two Sets have identical checkpoint sections and identical metrics.
 func requireSameState(t require.TestingT, want, have *Set) {
 	requireSameSections(t, encodeSections(want.Sections()), encodeSections(have.Sections()))
-	require.Equal(t, series(want, want.Clock()), series(have, have.Clock()))
+	wantSeries := series(want, want.Clock())
+	haveSeries := series(have, have.Clock())
+	for id, value := range wantSeries {
+		if got, ok := haveSeries[id]; !ok || got != value {
+			require.Failf(t, "series differs", "%s is %v (present: %t), expected %v", id, got, ok, value)
+		}
+	}
+	require.Zero(t, len(haveSeries)-len(wantSeries), "number of unexpected series")
 }
 
 func requireSameSections(t require.TestingT, want, have []RawSection) {
@@ -51,8 +58,22 @@ func requireSameSections(t require.TestingT, want, have []RawSection) {
 	for i := range want {
 		require.Equal(t, want[i].Name, have[i].Name)
 		require.Equal(t, want[i].Version, have[i].Version)
-		require.True(t, bytes.Equal(want[i].Data, have[i].Data), "section %s differs: %d and %d bytes", want[i].Name, len(want[i].Data), len(have[i].Data))
+		requireSameBytes(t, want[i].Name, want[i].Data, have[i].Data)
 	}
+}
+
+// requireSameBytes shows the first difference, with the preceding bytes, which often name the metric.
+func requireSameBytes(t require.TestingT, section string, want, have []byte) {
+	if bytes.Equal(want, have) {
+		return
+	}
+	at := 0
+	for at < min(len(want), len(have)) && want[at] == have[at] {
+		at++
+	}
+	const shown = 40
+	require.Failf(t, "section "+section+" differs", "at byte %d, after %q:\nwant %q\nhave %q",
+		at, want[max(0, at-shown):at], want[at:min(len(want), at+shown)], have[at:min(len(have), at+shown)])
 }
 
 // Restarting from a checkpoint must not change the metrics computed from the example events in

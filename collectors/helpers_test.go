@@ -3,6 +3,7 @@ package collectors
 import (
 	"fmt"
 	"math"
+	"runtime/debug"
 	"slices"
 	"sort"
 	"strconv"
@@ -14,6 +15,11 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
+
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(800) // the tests create thousands of short-lived Sets on a small heap
+	m.Run()
+}
 
 var lines = reference.Lines
 
@@ -70,22 +76,22 @@ func samples(f metric.Family, now int64) []sample {
 	for i := range f.Len() {
 		var h metric.HistogramValue
 		f.(metric.Histograms).Read(i, &h)
+		own := slices.Clip(labels(f, i))
 		sum := uint64(0)
 		for b, bound := range append(slices.Clip(f.Def().Buckets), math.Inf(1)) {
 			sum += h.Classic[b]
 			le := `le="` + strconv.FormatFloat(bound, 'g', -1, 64) + `"`
-			out = append(out, sample{name + "_bucket", append(labels(f, i), le), float64(sum)})
+			out = append(out, sample{name + "_bucket", append(own, le), float64(sum)})
 		}
-		out = append(out, sample{name + "_sum", labels(f, i), h.Sum}, sample{name + "_count", labels(f, i), float64(h.Count)})
+		out = append(out, sample{name + "_sum", own, h.Sum}, sample{name + "_count", own, float64(h.Count)})
 	}
 	return out
 }
 
 func labels(f metric.Family, i int) []string {
-	var pairs []string
-	values := f.Labels(nil, i)
-	for k, name := range f.Def().LabelNames() {
-		pairs = append(pairs, name+`="`+escape(values[k])+`"`)
+	pairs := f.Labels(nil, i)
+	for k, l := range f.Def().Labels {
+		pairs[k] = l.Name + `="` + escape(pairs[k]) + `"`
 	}
 	sort.Strings(pairs)
 	return pairs
@@ -93,13 +99,14 @@ func labels(f metric.Family, i int) []string {
 
 var escape = strings.NewReplacer(`\`, `\\`, "\n", `\n`, `"`, `\"`).Replace
 
-func (s sample) String() string {
-	name := s.name
-	if len(s.labels) > 0 {
-		name += "{" + strings.Join(s.labels, ",") + "}"
+func (s sample) id() string {
+	if len(s.labels) == 0 {
+		return s.name
 	}
-	return name + " " + strconv.FormatFloat(s.value, 'g', -1, 64)
+	return s.name + "{" + strings.Join(s.labels, ",") + "}"
 }
+
+func (s sample) String() string { return s.id() + " " + strconv.FormatFloat(s.value, 'g', -1, 64) }
 
 // series returns all samples of a Set as of now. The keys use the Prometheus text format with
 // sorted labels.
@@ -108,8 +115,7 @@ func series(s *Set, now int64) map[string]float64 {
 	for _, f := range s.Families() {
 		for _, one := range samples(f, now) {
 			sort.Strings(one.labels)
-			text := one.String()
-			out[text[:strings.LastIndexByte(text, ' ')]] = one.value
+			out[one.id()] = one.value
 		}
 	}
 	return out

@@ -11,6 +11,7 @@ import (
 	"slices"
 	"strconv"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -28,8 +29,16 @@ type source struct {
 // sources parses all source files in the repository.
 func sources(t *testing.T) (*token.FileSet, []source) {
 	t.Helper()
+	list, err := parseSources()
+	require.NoError(t, err)
+	require.Greater(t, len(list), 50)
+	return sourceFiles, list
+}
+
+var sourceFiles = token.NewFileSet()
+
+var parseSources = sync.OnceValues(func() ([]source, error) {
 	var list []source
-	files := token.NewFileSet()
 	err := filepath.WalkDir("..", func(name string, d fs.DirEntry, err error) error {
 		switch {
 		case err != nil:
@@ -39,14 +48,12 @@ func sources(t *testing.T) (*token.FileSet, []source) {
 		case d.IsDir() || filepath.Ext(name) != ".go" || strings.HasSuffix(name, "_test.go"):
 			return nil
 		}
-		f, err := parser.ParseFile(files, name, nil, parser.ParseComments|parser.SkipObjectResolution)
+		f, err := parser.ParseFile(sourceFiles, name, nil, parser.ParseComments|parser.SkipObjectResolution)
 		list = append(list, source{f, filepath.ToSlash(strings.TrimPrefix(name, ".."+string(filepath.Separator)))})
 		return err
 	})
-	require.NoError(t, err)
-	require.Greater(t, len(list), 50)
-	return files, list
-}
+	return list, err
+})
 
 func (s source) imports() []string {
 	var list []string

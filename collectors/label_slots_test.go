@@ -2,7 +2,6 @@ package collectors
 
 import (
 	"fmt"
-	"maps"
 	"math"
 	"slices"
 	"strings"
@@ -21,6 +20,7 @@ type slotTest struct {
 	t              *testing.T
 	set, restarted *Set
 	events         int
+	noRestarts     bool
 }
 
 var slotStart = time.Date(2026, 3, 1, 9, 0, 0, 0, time.UTC)
@@ -45,15 +45,23 @@ func (s *slotTest) apply(after time.Duration, events ...event.Event) {
 		s.set.Apply(e.Time, &e, nil)
 		s.restarted.Apply(e.Time, &e, nil)
 	}
+	if s.noRestarts {
+		return
+	}
 	s.restarted = (&replayer{set: s.restarted}).restarted(s.t).set
 	requireSameSections(s.t, encodeSections(s.set.Sections()), encodeSections(s.restarted.Sections()))
 }
 
 // hasValue reports whether any series has the label value.
 func hasValue(s *Set, value string) bool {
-	return slices.ContainsFunc(slices.Collect(maps.Keys(series(s, s.Clock()))), func(id string) bool {
-		return strings.Contains(id, `="`+value+`"`)
-	})
+	for _, f := range s.Families() {
+		for i := range f.Len() {
+			if slices.Contains(f.Labels(nil, i), value) {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 // allTimeTotals returns the sum of each counter, and of each bucket, sum and count of a histogram.
@@ -129,6 +137,7 @@ func TestLongestUnusedValueGivesUpItsSlot(t *testing.T) {
 		}
 		t.Run(name, func(t *testing.T) {
 			s, unlimited := newSlotTest(t, twoSlots()), newSlotTest(t, Defaults())
+			unlimited.noRestarts = testing.Short()
 			step := func(after time.Duration, value string, want ...string) {
 				t.Helper()
 				s.apply(later+after, use(value)...)

@@ -17,6 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
@@ -125,6 +126,9 @@ func TestMatchesReference(t *testing.T) {
 			})
 			t.Run(fmt.Sprintf("%s/ticks/%d", mode.name, seed), func(t *testing.T) {
 				t.Parallel()
+				if seed > 0 {
+					testutil.Slow(t)
+				}
 				if mode.name == "few chats" {
 					t.Skip("after a tick, many chats share a deadline, so the choice of chat to evict is ambiguous")
 				}
@@ -246,6 +250,9 @@ func keepComparable(series map[string]float64) map[string]float64 {
 	maps.DeleteFunc(series, func(id string, v float64) bool {
 		if v == 0 {
 			return true
+		}
+		if name, _, _ := strings.Cut(id, "{"); name != LabelOverflow.Name && referenceMetrics[strings.TrimSuffix(name, "_bucket")] {
+			return false // the usual case needs no regular expression
 		}
 		m := metricOf.FindStringSubmatch(id)
 		return !referenceMetrics[m[1]+m[2]]

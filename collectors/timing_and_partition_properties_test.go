@@ -133,7 +133,7 @@ func TestBurstChangesNothing(t *testing.T) {
 // sum of their metrics, including the distinct users, must equal the metrics of the whole stream
 // and match the reference implementation. Gauges in seconds cannot be summed, so they are skipped.
 func TestPartitionsAddUp(t *testing.T) {
-	for seed := range int64(5) {
+	for seed := range scaled[int64](5, 2) {
 		t.Run(fmt.Sprint(seed), func(t *testing.T) {
 			messages, users := reference.QuietStories(seed, 500)
 			parts := [2][]reference.Message{}

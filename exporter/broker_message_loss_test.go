@@ -57,6 +57,9 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 				continue
 			}
 			t.Run(fmt.Sprint(live, v), func(t *testing.T) {
+				if live && v.fresh > 700 {
+					testutil.Slow(t)
+				}
 				t.Parallel()
 				store := &memoryStore{}
 				b := newBroker(all)
@@ -72,7 +75,8 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 				}
 				r.waitFor("new history is followed", func() bool { s := r.Status(); return s.Position.Epoch == 1 && s.Phase == PhaseLive })
 				r.waitLive(uint64(len(diverged)))
-				r.requireState(oracle(testConfig(), all, diverged[v.common:]))
+				want := oracle(testConfig(), all, diverged[v.common:])
+				r.requireState(want)
 				require.EqualValues(t, n-v.common, r.value(self.BrokerLost))
 				require.Zero(t, r.value(self.Mismatch))
 				require.Zero(t, r.value(collectors.EventsLost))
@@ -83,7 +87,7 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 				r.waitLive(uint64(len(diverged)))
 				require.EqualValues(t, 1, r.value(self.Epoch))
 				require.EqualValues(t, n-v.common, r.value(self.BrokerLost), "the loss must survive a restart")
-				r.requireState(oracle(testConfig(), all, diverged[v.common:]))
+				r.requireState(want)
 				require.NoError(t, r.close())
 			})
 		}

@@ -4,6 +4,8 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"slices"
+	"sync"
 	"testing"
 	"time"
 
@@ -16,6 +18,16 @@ import (
 
 // simulatedMessages returns n simulated events as the broker would deliver them.
 func simulatedMessages(n int) []stream.Message {
+	if n > len(sharedMessages()) {
+		return simulateMessages(n)
+	}
+	return slices.Clip(slices.Clone(sharedMessages()[:n]))
+}
+
+// sharedMessages is enough for most tests. They must not modify the payloads.
+var sharedMessages = sync.OnceValue(func() []stream.Message { return simulateMessages(8000) })
+
+func simulateMessages(n int) []stream.Message {
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
 	list := make([]stream.Message, n)
 	for i := range list {

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"log/slog"
+	"runtime/debug"
 	"strings"
 	"sync"
 	"testing"
@@ -25,7 +26,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-func TestMain(m *testing.M) { goleak.VerifyTestMain(m) }
+func TestMain(m *testing.M) {
+	debug.SetGCPercent(400) // the tests create hundreds of short-lived engines on a small heap
+	goleak.VerifyTestMain(m)
+}
 
 // testConfig returns the default configuration with periodic checkpoints and stream checks
 // effectively disabled, and then applies the given changes.
@@ -115,6 +119,12 @@ func (r *runningEngine) ready() bool {
 // withheld.
 func (r *runningEngine) metrics() map[string]*dto.MetricFamily {
 	r.t.Helper()
+	return r.scrape("")
+}
+
+// scrape is like metrics, but parses only the lines of the KPIs that contain a text, because parsing is slow.
+func (r *runningEngine) scrape(text string) map[string]*dto.MetricFamily {
+	r.t.Helper()
 	var kpis bytes.Buffer
 	var err error
 	status := r.Read(func(set *collectors.Set) {
@@ -126,7 +136,13 @@ func (r *runningEngine) metrics() map[string]*dto.MetricFamily {
 	}
 	list, err := r.Gather(status)
 	require.NoError(r.t, err)
-	families := parseMetrics(r.t, kpis.String())
+	var selected strings.Builder
+	for line := range strings.Lines(kpis.String()) {
+		if strings.Contains(line, text) {
+			selected.WriteString(line)
+		}
+	}
+	families := parseMetrics(r.t, selected.String())
 	for _, f := range list {
 		families[f.GetName()] = f
 	}
@@ -173,7 +189,7 @@ func label(m *dto.Metric, name string) string {
 // value returns the sum of the matching series of a metric, which must be present in a scrape.
 func (r *runningEngine) value(d *metric.Def, labels ...string) float64 {
 	r.t.Helper()
-	families := r.metrics()
+	families := r.scrape(d.Name)
 	require.NotNil(r.t, families[d.Name], d.Name)
 	return sum(families, d, labels...)
 }
@@ -182,7 +198,7 @@ func (r *runningEngine) value(d *metric.Def, labels ...string) float64 {
 // present, and that FirstEvent is present only together with the KPIs.
 func (r *runningEngine) servesKPIs() bool {
 	r.t.Helper()
-	families, found := r.metrics(), false
+	families, found := r.scrape(collectors.Events.Name), false
 	require.NotNil(r.t, families[self.AppliedSequence.Name])
 	for name := range families {
 		found = found || strings.HasPrefix(name, "bot_") && !strings.HasPrefix(name, "bot_exporter_")
@@ -227,5 +243,12 @@ func oracle(cfg config.Config, messages ...[]stream.Message) *collectors.Set {
 // requireState checks that the engine's state is byte for byte equal to want.
 func (r *runningEngine) requireState(want *collectors.Set) {
 	r.t.Helper()
-	require.Equal(r.t, encodeSections(want.Sections()), r.state())
+	have := r.state()
+	sections := encodeSections(want.Sections())
+	require.Zero(r.t, len(have)-len(sections), "number of unexpected sections")
+	for i, section := range sections {
+		require.Equal(r.t, section.Name, have[i].Name)
+		require.Equal(r.t, section.Version, have[i].Version, section.Name)
+		require.True(r.t, bytes.Equal(section.Data, have[i].Data), "section %s differs", section.Name)
+	}
 }

@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/reference"
 )
 
@@ -33,6 +34,9 @@ func TestReplicasMatchReferenceImplementation(t *testing.T) {
 	options.IncludeTest, options.VisitGap, options.FeedbackWindow = true, 5*time.Minute, time.Hour
 	for seed := range int64(3) {
 		t.Run(strconv.FormatInt(seed, 10), func(t *testing.T) {
+			if seed > 0 {
+				testutil.Slow(t)
+			}
 			t.Parallel()
 			all := reference.Messages(reference.Stories(seed, 6*step))
 			rules := slices.Insert(slices.Clone(all), changed, reference.Message{Change: 1})

@@ -75,6 +75,9 @@ func TestAnyBitFlipIsDetected(t *testing.T) {
 	defer f.Close()
 	for i, b := range v.content {
 		for bit := range 8 {
+			if testing.Short() && bit != i%8 {
+				continue
+			}
 			_, err := f.WriteAt([]byte{b ^ 1<<bit}, int64(i))
 			must(t, err)
 			v.requireFallback(t, flipReasons(i, len(v.content))...)
