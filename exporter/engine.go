@@ -196,7 +196,8 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		// more message.
 		e.gate++
 	}
-	e.position.Applied = stream.NewApplied(m, e.history.count+1)
+	e.position.Applied = result.applied
+	e.position.Count = e.history.count + 1
 	e.history.add(e.position.Applied)
 }
 

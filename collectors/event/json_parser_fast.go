@@ -47,6 +47,9 @@ type scanner struct {
 func (s *scanner) peek() byte {
 	for s.i < len(s.b) {
 		c := s.b[s.i]
+		if c > ' ' { // the usual case needs only one comparison
+			return c
+		}
 		if c != ' ' && c != '\n' && c != '\t' && c != '\r' {
 			return c
 		}
