@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"fmt"
 	"slices"
 	"testing"
 	"time"
@@ -190,4 +191,43 @@ func TestIncludeTestCountsTestEvents(t *testing.T) {
 	f := newReplayer(cfg)
 	f.apply(eventAt("2026-03-02T09:00:00Z", "csat.offered", "c", `,"env":"test"`))
 	require.Equal(t, 1.0, series(f.set, 0)[`bot_events_total{kind="`+event.CSATOffered.String()+`"}`])
+}
+
+func TestRestrictedSetCountsOnlyMatchingEvents(t *testing.T) {
+	for filter, want := range map[[2]string]Disposition{
+		{"shop", ""}: Counted, {"", "web"}: Counted, {"shop", "web"}: Counted, {"bank", "web"}: Ticked, {"shop", "app"}: Ticked,
+	} {
+		s := New(Defaults())
+		s.Restrict(filter[0], filter[1])
+		require.Equal(t, want, s.Apply(1e18, &event.Event{Kind: event.MessageBot, Bot: "shop", Channel: "web"}, nil), filter)
+		require.Equal(t, int64(1e18), s.Clock())
+	}
+}
+
+func TestCallbacksSeeEveryMessageEvenIfNoKPIIsCounted(t *testing.T) {
+	const start int64 = 1e18
+	s := New(Defaults())
+	s.FactsOnly()
+	var seen []string
+	s.OnClock(func(next int64) { seen = append(seen, fmt.Sprint("clock ", next-start)) })
+	s.OnReject(func(stored int64, e *event.Event, r *event.Reject) {
+		seen = append(seen, fmt.Sprint(e.Bot, " ", r.Reason, " ", stored-start))
+	})
+	s.OnFact(func(f *session.Fact) {
+		if chat, open := s.Provisional(f); open {
+			seen = append(seen, fmt.Sprint(chat.Outcome, chat.Reason, chat.AwaitsReply))
+		}
+	})
+	for i, kind := range []event.Kind{event.MessageUser, event.MessageBot, event.ChatEnded} {
+		s.Apply(start, &event.Event{Kind: kind, ID: fmt.Sprint(i), Bot: "shop", Channel: "kiosk", Chat: "c", User: "u"}, nil)
+		at, open := s.NextTimeout()
+		require.Equal(t, kind != event.ChatEnded, open)
+		if open {
+			require.Equal(t, 30*time.Minute, time.Duration(at-start))
+		}
+	}
+	s.Apply(start+5, &event.Event{Bot: "bank"}, &event.Reject{Reason: event.Malformed})
+	require.Equal(t, []string{"clock 0", "abandoned idle true", "contained idle false", "clock 5", "bank malformed 5"}, seen)
+	require.Equal(t, 3.0, sampleReader{s}.Sum(Events))
+	require.Zero(t, sampleReader{s}.Sum(Messages))
 }

@@ -46,3 +46,25 @@ func TestEnvMarksTestTrafficInAnyLetterCase(t *testing.T) {
 		require.Equal(t, want, (&Event{Env: env}).IsTest(), env)
 	}
 }
+
+func TestCommonWrongNamesAreKnownForTheirKinds(t *testing.T) {
+	for kind, fields := range map[Kind]map[string]string{
+		MessageBot:      {"ASSISTANT-ID": "bot", "end.user": "user", "msg_id": "message", "lang": "language", "is_fallback": "fallback", "text": ""},
+		ChatEnded:       {"is_resolved": "resolved", "environment": "env"},
+		FeedbackGiven:   {"thumbs": "rating"},
+		CSATSubmitted:   {"stars": "score"},
+		EvaluationGiven: {"Score": "score"},
+		ToolCalled:      {"function": "tool", "error_code": "error"},
+		LLMCalled: {
+			"vendor": "provider", "model_name": "model", "agent_name": "agent", "usage": "input_tokens", "cost_usd": "cost",
+			"cached_content_token_count": "cache_read_tokens", "cache_creation_input_tokens": "cache_write_tokens",
+			"thinking_tokens": "reasoning_tokens", "ttft": "time_to_first_chunk",
+		},
+	} {
+		for key, want := range fields {
+			m, ok := LookupMisnamed(kind, key)
+			require.True(t, ok, key)
+			require.Equal(t, want, m.Field, key)
+		}
+	}
+}

@@ -60,14 +60,14 @@ func TestLoadMigratesChangedLabels(t *testing.T) {
 			w := codec.NewWriter(nil)
 			(&enumFamily{def: &Def{Labels: v.was}}).saveLabels(w)
 			saveUints(w, v.saved)
-			r, c := codec.NewReader(w.Bytes()), NewCounterVec2[testEnum, testEnum](now, p)
+			r, c := codec.NewVersionReader(4, w.Bytes()), NewCounterVec2[testEnum, testEnum](now, p)
 			c.Load(r)
 			require.NoError(t, r.Close())
 			require.Equal(t, v.want, c.Read(nil, 0))
 
 			w = codec.NewWriter(nil)
 			saveUints(w, append(v.saved, 1))
-			r, c = codec.NewReader(w.Bytes()), NewCounterVec2[testEnum, testEnum](now, p)
+			r, c = codec.NewVersionReader(4, w.Bytes()), NewCounterVec2[testEnum, testEnum](now, p)
 			c.LoadAs(v.was, r)
 			require.Error(t, r.Close(), "an extra value must be rejected")
 		})
@@ -107,7 +107,7 @@ func TestHistogramLoadRejectsInvalidBuckets(t *testing.T) {
 		w.Int(first)
 		saveUints(w, make([]uint64, native))
 		saveUints(w, make([]uint64, classic))
-		r := codec.NewReader(w.Bytes())
+		r := codec.NewVersionReader(4, w.Bytes())
 		NewHistogramVec(Histogram("bot_test_seconds", "Test.", []float64{1, 2}), pairs).Load(r)
 		return r.Close()
 	}
@@ -145,7 +145,7 @@ func reload(t *testing.T, from, to Saver) {
 	t.Helper()
 	w := codec.NewWriter(nil)
 	from.Save(w)
-	r := codec.NewReader(w.Bytes())
+	r := codec.NewVersionReader(4, w.Bytes())
 	to.Load(r)
 	require.NoError(t, r.Close())
 	again := codec.NewWriter(nil)
@@ -186,4 +186,29 @@ func TestPairsBeyondLimitsShareOther(t *testing.T) {
 	after, otherBot, _ := next.Intern("bot7", "web", 500)
 	require.True(t, otherBot)
 	require.Equal(t, other, after)
+}
+
+func TestPairsListTheirNamesAndTellIfSomeAreMissing(t *testing.T) {
+	p := NewPairs(2, 2)
+	p.Intern("shop", "web", 1)
+	p.Intern("bank", "app", 2)
+	require.False(t, p.Overflow())
+	p.Intern("third", "web", 3)
+	require.True(t, p.Overflow())
+	bots, all := p.Bots()
+	require.Equal(t, []string{"bank", "shop"}, bots)
+	require.False(t, all)
+	channels, all := p.Channels()
+	require.Equal(t, []string{"app", "web"}, channels)
+	require.True(t, all)
+}
+
+func TestPrintableKeepsJoinersAndReplacesControlCharacters(t *testing.T) {
+	require.Equal(t, "é \u200c\u200d\ufffd\ufffd", strings.Map(Printable, "é \u200c\u200d\n\u202e"))
+}
+
+func TestLabelIsFoundByName(t *testing.T) {
+	d := Gauge("bot_test", "Test.", model, kind)
+	require.Equal(t, kind, d.Label("kind"))
+	require.PanicsWithValue(t, "BUG: bot_test{bot,channel,model,kind} has no label tool", func() { d.Label("tool") })
 }

@@ -1,6 +1,7 @@
 package session
 
 import (
+	"fmt"
 	"strconv"
 	"testing"
 	"time"
@@ -54,4 +55,53 @@ func TestRecordsForReportsExpire(t *testing.T) {
 		}
 		require.Equal(t, c.want, reportRecords(s), c.after)
 	}
+}
+
+// The expected values give each change and the minute to which it belongs.
+func TestBadRatingsOfHandledChatsAreReportedForTheirOriginalTime(t *testing.T) {
+	describe := func(f *Fact) (list []string) {
+		for _, r := range f.BadRatings {
+			text := fmt.Sprintf("%+d at %.0f", r.Chats, time.Duration(r.At-minuteAt(0)).Minutes())
+			if r.CameBack {
+				text += " back"
+			}
+			if r.Pair != 1 {
+				text += " for another bot"
+			}
+			list = append(list, text)
+		}
+		return list
+	}
+	checkScripts(t, Defaults(), describe, map[string]scriptCase{
+		"thumbs down":                    {"ask answer down 1m end", "+1 at 1"},
+		"resolved":                       {"ask answer csat2 1m resolve", "+1 at 1"},
+		"neutral":                        {"ask answer down other-up csat3 end", ""},
+		"abandoned":                      {"ask down end csat2", ""},
+		"rated after the end":            {"ask answer 1m end 1m down csat2", "+1 at 1"},
+		"CSAT raised":                    {"ask answer end csat2 1m csat3", "+1 at 0, -1 at 0"},
+		"withdrawn":                      {"ask answer down end 1m withdraw", "+1 at 0, -1 at 0"},
+		"changed after the end":          {"ask answer end up 1m down other-up", "+1 at 0, -1 at 0"},
+		"rated in an earlier chat":       {"ask answer up end 1m bob-asks answer other-up end down", ""},
+		"last moment":                    {"ask answer end 167h59m down", "+1 at 0"},
+		"too late":                       {"ask answer end 168h down", ""},
+		"ID reused":                      {"ask answer end 1m ask end down", ""},
+		"ID reused by an open chat":      {"ask answer end 1m ask down csat2", ""},
+		"ID reused only by the bot":      {"ask answer end 1m answer csat2 1h csat3", "+1 at 0, -1 at 0"},
+		"rated, then back":               {"ask answer down end 5m B: ask", "+1 at 0, +1 at 5 back"},
+		"back, then rated":               {"ask answer end 5m B: ask 1m A: down up", "+1 at 0, +1 at 5 back, -1 at 0, -1 at 5 back"},
+		"back before the timeout":        {"ask answer down 5m B: ask 26m", "+1 at 31, +1 at 31 back"},
+		"back too late":                  {"ask answer down end 72h B: ask", "+1 at 0"},
+		"back after another user's chat": {"ask answer end 1m bob-asks answer down end 1m B: ask", "+1 at 1"},
+	})
+	cfg := Defaults()
+	cfg.MaxMessages = 1
+	checkScripts(t, cfg, describe, map[string]scriptCase{
+		"at the limit":           {"ask answer end 1m B: bob-asks answer end down A: down", "+1 at 0"},
+		"ID reused at the limit": {"ask answer end 1m bob-asks answer end down", ""},
+	})
+	cfg = Defaults()
+	cfg.FeedbackWindow = time.Hour
+	checkScripts(t, cfg, describe, map[string]scriptCase{
+		"back after the feedback window": {"ask answer down end 71h B: ask", "+1 at 0, +1 at 4260 back"},
+	})
 }

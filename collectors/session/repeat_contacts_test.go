@@ -72,7 +72,7 @@ func (l *contactLog) restart(t *testing.T, without string) {
 		s.Write(w)
 		saved[s.Name] = w.Bytes()
 	}
-	l.state = New(Defaults(), l.state.pairs)
+	l.state = New(l.state.cfg, l.state.pairs)
 	require.NoError(t, l.state.Restore(func(name string, version uint64, get func(*codec.Reader)) error {
 		if name == without {
 			return codec.ErrMissingSection

@@ -1,11 +1,14 @@
 package lint
 
 import (
+	"fmt"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 // problemOf returns the problem of an event that has at most one bad ID.
@@ -84,4 +87,39 @@ func TestCheckingIDsDoesNotAllocate(t *testing.T) {
 			bad = AppendBadIDs(bad[:0], &e)
 		}
 	}))
+}
+
+func TestSharedUserIDsAreGenericWordsAndTemplates(t *testing.T) {
+	for id := range strings.FieldsSeq(`user visitor customer session conversation chat thread anonymous anonym anon guest unknown default
+unauthenticated unidentified unset not_set n/a no_id nobody empty missing placeholder dummy string false your_id $sender
+{00000000-0000-0000-0000-000000000000}`) {
+		require.True(t, IsSharedUserID(id), id)
+	}
+	for id := range strings.FieldsSeq(`0 id ada} {ada <ada ada> user9 user1 userz userZ useré user@ chat_user
+{00000000-0000-0000-0000-0000000000000}`) {
+		require.False(t, IsSharedUserID(id), id)
+	}
+}
+
+func TestMessageIDsNearTheThresholds(t *testing.T) {
+	for id, want := range map[string]IDProblem{
+		"000000000000000": 0, "0000000000000000": Placeholder, "-1": 0, "Why?": MessageText, "Don't!": MessageText, "m1.": 0, "Hello": 0,
+		"turn 5": 0, "turn - 5": 0, "my turn 5": MessageText, "订单1在哪": 0, "订单1在哪里": MessageText, "订单-1在哪里": 0,
+	} {
+		require.Equal(t, want, problemOf(t, event.Event{Kind: event.MessageBot, Message: id}), id)
+	}
+}
+
+func TestFindingsAboutIDsMatchGoldenFile(t *testing.T) {
+	var out strings.Builder
+	for _, e := range []event.Event{
+		{Bot: "None", Channel: "nil", Chat: "(null)", User: "NULL", Message: "<no value>"},
+		{Bot: "{{bot}}", Channel: "%s", Chat: "default", User: "guest", Message: "Thank you"},
+	} {
+		e.Kind = event.MessageUser
+		for _, bad := range AppendBadIDs(nil, &e) {
+			fmt.Fprintf(&out, "strict=%t %s\n", bad.Finding().Strict, bad.Finding())
+		}
+	}
+	golden.File(t, "testdata/ids.txt", out.String())
 }

@@ -27,3 +27,13 @@ func TestClosestToleratesSeveralEdits(t *testing.T) {
 		t.Run(name, func(t *testing.T) { require.Equal(t, want, Closest(name, names)) })
 	}
 }
+
+func TestClosestAllowsEditsToAThirdOfTheLetters(t *testing.T) {
+	for name, want := range map[string]bool{
+		"abcdxy": true, "abcxyz": false, "cdef": true, "def": false, "abcd": true, "abc": false, "xyabcdef": true, "xyzabcdef": false,
+		"abcdefxy": true, "abcdefxyz": false,
+	} {
+		require.Equal(t, want, Closest("abcdef", []string{name}) == name, name)
+	}
+	require.Equal(t, "abx", Closest("abc", []string{"abx", "aby"}), "the first of two equally close names")
+}
