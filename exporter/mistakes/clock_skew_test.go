@@ -154,3 +154,46 @@ func TestClockWarningFollowsTheShareOfRecentEvents(t *testing.T) {
 		}
 	})
 }
+
+func TestClockWarningNeedsEnoughEventsAndChats(t *testing.T) {
+	for name, c := range map[string]struct {
+		timely int
+		late   []int // events in each chat
+		want   bool
+	}{
+		"nine late events":          {0, []int{9}, false},
+		"ten events in five chats":  {40, []int{2, 2, 2, 2, 2}, true},
+		"less than a fifth":         {41, []int{2, 2, 2, 2, 2}, false},
+		"nine events in five chats": {1, []int{2, 2, 2, 2, 1}, false},
+		"four chats":                {1, []int{9, 9, 9, 9}, false},
+		"one chat fills the window": {1, []int{200}, true},
+		"one timely event remains":  {1, []int{199}, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := skewedChats{now: 1e18}
+			s.send(c.timely, 0)
+			for _, events := range c.late {
+				s.send(events, -2*time.Hour)
+			}
+			require.Equal(t, c.want, s.Warnings(Timestamps, s.now) != nil)
+		})
+	}
+}
+
+func TestLateEventsOfAQuietBotAddUp(t *testing.T) {
+	s := skewedChats{now: 1e18}
+	for i := 1; i <= 10; i++ {
+		s.now += int64(2 * time.Hour)
+		require.Equal(t, i == 10, s.send(1, -2*time.Hour), "event %d", i)
+	}
+}
+
+func TestTimelyEventsDoNotProlongAClockWarning(t *testing.T) {
+	s := skewedChats{now: 1e18}
+	for range 5 {
+		s.send(8, 2*time.Hour)
+	}
+	s.now += int64(time.Hour - 2*time.Second)
+	require.True(t, s.send(1, 0))
+	require.False(t, s.send(1, 0))
+}
