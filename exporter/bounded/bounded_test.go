@@ -60,3 +60,21 @@ func TestMakeRoomDeletesOnlyExpiredEntriesOfAFullMap(t *testing.T) {
 		})
 	}
 }
+
+func TestLookupsReturnTheValueOrZero(t *testing.T) {
+	for key, want := range map[string]int{"b": 2, "x": 0} {
+		value, ok := abc().Get(key)
+		require.Equal(t, want, value)
+		require.Equal(t, want != 0, ok)
+		require.Equal(t, want, abc().Peek(key))
+	}
+}
+
+func TestIterationCanStopEarly(t *testing.T) {
+	calls := 0
+	abc().All()(func(string, int) bool {
+		calls++
+		return false
+	})
+	require.Equal(t, 1, calls)
+}

@@ -27,3 +27,18 @@ func TestValidateRejectsInvalidSettings(t *testing.T) {
 	least.Events.MaxSize = 1024
 	require.NoError(t, least.Validate())
 }
+
+func TestOnlyAPartitionHasAConstantLabel(t *testing.T) {
+	c := Defaults()
+	require.Nil(t, c.Labels())
+	c.Partition.Index = 2
+	c.Partition.Count = 4
+	require.Equal(t, map[string]string{"partition": "2"}, c.Labels())
+}
+
+func TestNumberFromAFingerprintIsUsedOnlyIfValid(t *testing.T) {
+	n := 1
+	require.True(t, intField{&n}.parse("7"))
+	require.False(t, intField{&n}.parse("x"))
+	require.Equal(t, 7, n)
+}

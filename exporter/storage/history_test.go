@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"os"
 	"path/filepath"
+	"slices"
 	"testing"
 	"time"
 
@@ -11,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
@@ -135,4 +137,66 @@ func TestBackupSkipsAnUnreadableDay(t *testing.T) {
 	_, err = storage.Restore(target, "backup.tar", &archive, func(err error) { t.Error(err) })
 	must(t, err)
 	require.Equal(t, contentsOf(t, []history.File{days[0], days[2]}), contentsOf(t, storedDays(t, target)))
+}
+
+func TestLoadHistoryJoinsTheFilesWithTheNewestIntactCheckpoint(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir)
+	_, err := storage.LoadHistory(dir)
+	require.ErrorIs(t, err, exporter.ErrNoCheckpoint)
+	save(t, s, checkpoint(1, 10))
+	_, err = storage.LoadHistory(dir)
+	require.ErrorIs(t, err, storage.ErrNoHistory)
+
+	upgraded := time.Date(2024, 1, 5, 12, 0, 0, 0, time.UTC).UnixNano()
+	set := collectors.New(collectors.Defaults())
+	set.Apply(upgraded, &event.Event{}, nil)
+	recorder := history.NewRecorder(set, time.UTC)
+	set.Apply(upgraded+int64(time.Hour), &event.Event{Kind: event.Custom, Key: "k", Bot: "shop", Channel: "web"}, nil)
+	for _, seq := range []uint64{2, 3} {
+		cp := checkpoint(seq, 10)
+		cp.Sections = slices.Insert(cp.Sections, 0, recorder.Section())
+		save(t, s, cp)
+	}
+	must(t, s.SaveDay(recordDays(1, "shop")[0]))
+	must(t, os.WriteFile(filepath.Join(dir, "history", "notes.txt"), nil, 0o600))
+	paths, err := storage.List(dir)
+	must(t, err)
+	for _, want := range []uint64{3, 2} {
+		h, err := storage.LoadHistory(dir)
+		must(t, err)
+		require.Equal(t, want, h.Checkpoint.Seq)
+		require.Equal(t, upgraded, h.MissedUntil)
+		require.Len(t, h.Files, 2)
+		require.Equal(t, "2024-01-01", h.Files[0].Date.String())
+		require.Equal(t, "2024-01-05", h.Files[1].Date.String())
+
+		newest, err := os.ReadFile(paths[0])
+		must(t, err)
+		newest[len(newest)/2]++
+		must(t, os.WriteFile(paths[0], newest, 0o600))
+	}
+}
+
+func TestErrorsOfTheHistoryAreReturned(t *testing.T) {
+	dir := t.TempDir()
+	s := open(t, dir)
+	day := recordDays(1, "shop")[0]
+	unreadable := history.File{Label: day.Label, Read: func() ([]byte, error) { return nil, os.ErrInvalid }}
+	require.ErrorIs(t, s.SaveDay(unreadable), os.ErrInvalid)
+
+	path := storage.HistoryPath(dir, day.Label)
+	must(t, os.MkdirAll(filepath.Join(path, "obstacle"), 0o700))
+	require.Error(t, s.SaveDay(day))
+	must(t, os.RemoveAll(path))
+
+	must(t, s.SaveDay(day))
+	must(t, os.Truncate(path, history.MaxFileSize+1))
+	_, err := storedDays(t, dir)[0].Read()
+	require.ErrorIs(t, err, history.ErrDamaged)
+
+	must(t, os.RemoveAll(filepath.Dir(path)))
+	must(t, os.WriteFile(filepath.Dir(path), nil, 0o600))
+	require.ErrorContains(t, s.SaveDay(day), "cannot list the report history")
+	require.ErrorContains(t, storage.VerifyHistory(dir, nil), "cannot list the report history")
 }
