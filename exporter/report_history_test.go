@@ -147,3 +147,91 @@ func TestUnreadableHistoryInACheckpointDoesNotStopCounting(t *testing.T) {
 	require.Contains(t, r.log.String(), "failed to restore the report history")
 	require.Equal(t, messages[99].Time, r.HistoryMissedUntil())
 }
+
+func TestFilledHistoryIsSavedWithoutNewMessages(t *testing.T) {
+	t.Parallel()
+	messages := simulatedMessages(10)
+	store := &memoryStore{}
+	historyAfter(t, messages, store, store.storedDays)
+	old := store.newest()
+	old.Raw = old.Raw[:len(old.Raw)-1] // as written by a release without the history
+	for _, want := range []int64{messages[9].Time, 0} {
+		r := run(t, testConfig(), newBroker(messages), store)
+		r.waitLive(10)
+		require.Equal(t, want, r.HistoryMissedUntil())
+		require.NotContains(t, r.log.String(), "failed to restore")
+		r.HistoryFilled()
+		require.NoError(t, r.close())
+	}
+}
+
+func TestHistoryReachesThePresentOnlyIfNoMessageIsPending(t *testing.T) {
+	t.Parallel()
+	messages := simulatedMessages(12)
+	now := time.Unix(0, messages[11].Time).Add(3 * time.Hour)
+	b := newBroker(messages[:10:10])
+	b.deliverUpTo = 5
+	b.lags = true
+	r := run(t, testConfig(), b, &memoryStore{})
+	isCurrent := func() bool {
+		files, _ := r.UnstoredHistory(now)
+		return files[len(files)-1].To >= now.UnixNano()
+	}
+	r.waitApplied(5)
+	require.False(t, isCurrent(), "catching up")
+	b.change(func(b *fakeBroker) {
+		b.deliverUpTo = 11
+		b.lags = false
+	})
+	r.waitLive(10)
+	require.True(t, isCurrent())
+	b.publish(messages[10:]...)
+	r.waitLive(11)
+	require.False(t, isCurrent(), "one message is pending")
+}
+
+func TestCheckpointOnRequestStoresTheFinishedDays(t *testing.T) {
+	t.Parallel()
+	messages := messagesOfDays()
+	store := &memoryStore{}
+	r := run(t, testConfig(), newBroker(messages), store)
+	r.waitLive(uint64(len(messages)))
+	at, err := r.SaveCheckpoint()
+	require.NoError(t, err)
+	require.EqualValues(t, len(messages), at.Seq)
+	require.Equal(t, at, store.newest().Position)
+	require.Len(t, store.storedDays(), 3)
+	unstored, _ := r.UnstoredHistory(time.Unix(0, 0))
+	require.Len(t, unstored, 1)
+}
+
+func TestHistoryUsesTheConfiguredTimeZoneBeforeAndAfterARestart(t *testing.T) {
+	t.Parallel()
+	cfg := testConfig()
+	require.NoError(t, cfg.Set("time.zone", "Asia/Tokyo"))
+	messages := messagesOfDays()
+	store := &memoryStore{}
+	for _, n := range []int{len(messages) / 2, len(messages)} {
+		r := run(t, cfg, newBroker(messages[:n]), store)
+		r.waitLive(uint64(n))
+		require.NoError(t, r.close())
+	}
+	require.NotEmpty(t, store.days)
+	for _, day := range store.days {
+		require.Equal(t, "15:00:00", time.Unix(0, day.To).UTC().Format(time.TimeOnly))
+	}
+}
+
+func TestHistoryKnowsWhetherTheStartOfTheStreamHadExpired(t *testing.T) {
+	t.Parallel()
+	for _, first := range []uint64{1, 2} {
+		b := newBroker(simulatedMessages(10)[first-1:])
+		b.first = first
+		r := run(t, testConfig(), b, &memoryStore{})
+		r.waitLive(10)
+		files, _ := r.UnstoredHistory(time.Unix(0, 0))
+		day, err := new(history.Decoder).Decode(files[0], true)
+		require.NoError(t, err)
+		require.Equal(t, map[uint64]int64{2: b.messages[0].Time}[first], day.KnownSince)
+	}
+}

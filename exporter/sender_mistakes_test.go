@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -48,4 +49,34 @@ func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
 	require.Equal(t, []string{"shop"}, r.Status().DoubleCounted, "the warning for bank has expired")
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=shop"))
 	require.Equal(t, 1, strings.Count(r.log.String(), "bot=bank"))
+}
+
+func TestMistakesOfCountedAndRejectedEventsAreReported(t *testing.T) {
+	t.Parallel()
+	b := newBroker(nil)
+	for i, members := range []string{
+		`"data":{"bot":"shop","channel":"web","chat":"c-1","user":"u-1","lang":"en"}`,
+		`"data":{"bot":"shop","channel":"web","session_id":"c-1","user":"u-1"}`,
+		`"data":{"bot":"ignored","channel":"web","chat":"c-1","user":"guest","env":"test"}`,
+		`"time":"2026-03-02T09:03:00Z","data":{"bot":"bank","channel":"web","chat":"c-1","user":"u-1"}`,
+	} {
+		data := fmt.Appendf(nil, `{"specversion":"1.0","id":"%d","source":"/a","type":"bot.message.user",%s}`, i, members)
+		b.publish(stream.Message{Seq: uint64(i + 1), Time: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC).UnixNano(), Data: data})
+	}
+	b.batch = 1 // so that the buffers are reused
+	r := run(t, testConfig(func(c *config.Config) { c.KPIs.Session.MaxFuture = time.Minute }), b, &memoryStore{})
+	r.waitLive(4)
+	require.Equal(t, []string{
+		"In events from bot shop, data.lang is unknown and ignored; did you mean language?",
+		"In rejected events, data.session_id is unknown and ignored; did you mean chat?",
+	}, r.EventMistakes())
+	require.Equal(t, []string{"Events from bot bank have timestamps about 3 minutes in the future, so they are counted at the time they " +
+		"were received. Check the bot's clock and time zone"}, r.Status().ClockWarnings)
+	require.Equal(t, map[string][]string{"shop": {"Event fields"}, "bank": {"Timestamps"}}, r.BotProblems())
+}
+
+func TestOnlyABotsOwnUserMessagesAreChatEvents(t *testing.T) {
+	require.True(t, IsChatEvent(&event.Event{Kind: event.MessageUser, Source: "/shop"}))
+	require.False(t, IsChatEvent(&event.Event{Kind: event.MessageBot, Source: "/shop"}))
+	require.False(t, IsChatEvent(&event.Event{Kind: event.MessageUser, Source: "/opentelemetry/shop"}))
 }
