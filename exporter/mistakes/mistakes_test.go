@@ -68,3 +68,16 @@ func TestWarningsAreListedByBotForAnHour(t *testing.T) {
 	require.Equal(t, want, d.ByBot(end))
 	require.Equal(t, 2, strings.Count(log.String(), line))
 }
+
+func TestWarningsDoNotAliasThePayload(t *testing.T) {
+	payload := []byte(`{"specversion":"1.0","id":"1","source":"/a","type":"bot.message.user","time":"2030-01-01T00:00:00Z",` +
+		`"data":{"bot":"shop","channel":"web","chat":"c-1","user":"guest"}}`)
+	var e event.Event
+	require.NoError(t, event.NewDecoder(event.Config{}).Decode(nil, payload, &e))
+	d := NewDetector(slog.New(slog.DiscardHandler))
+	observeAt(d, testTime, e)
+	clock := d.Warnings(Timestamps, testTime)
+	clear(payload)
+	require.Equal(t, map[string][]string{"shop": {"Timestamps", "Event fields"}}, d.ByBot(testTime))
+	require.Equal(t, clock, d.Warnings(Timestamps, testTime))
+}
