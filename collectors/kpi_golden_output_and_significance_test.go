@@ -131,7 +131,7 @@ func TestSignificanceScalesWithSampleSize(t *testing.T) {
 		{AverageScore, 3.2, 3, 1e9, 625, 1.99, 2.02},       // the standard deviation is 0.0566 on the scale from 1 to 5
 		{AverageScore, 3, 3.2, 1250, 1250, -2.02, -1.99},   // the same standard deviation as above, from two equal samples
 
-{KPI{Unit: UnitScore, NoDirection: true}, 0.55, 0.5, 1250, 1250, 0.99, 1.01}, // an evaluation score varies like a ratio
+		{KPI{Unit: UnitScore, NoDirection: true}, 0.55, 0.5, 1250, 1250, 0.99, 1.01}, // an evaluation score varies like a ratio
 	} {
 		t.Run(fmt.Sprintf("%s from %v (n=%v) to %v (n=%v)", c.kpi.Name, c.before, c.was, c.now, c.cases), func(t *testing.T) {
 			have := c.kpi.Significance(c.now, c.before, c.cases, c.was)

@@ -57,7 +57,7 @@ func TestResumeAfterLostTailCountsOnce(t *testing.T) {
 				continue
 			}
 			t.Run(fmt.Sprint(live, v), func(t *testing.T) {
-				if live && v.fresh > 700 {
+				if v.fresh > 2000 || live && v.fresh > 500 { // the other cases take the same paths with fewer messages
 					testutil.Slow(t)
 				}
 				t.Parallel()

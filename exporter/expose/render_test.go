@@ -96,8 +96,11 @@ func TestRenderingEqualsLibrary(t *testing.T) {
 	for i, text := range []string{`a "quoted" \ title`, "a title with spaces ", "line\nfeed", "", "né # {}"} {
 		apply(event.Event{Kind: event.ElementClicked, ID: fmt.Sprint(i), Bot: "bot " + text, Channel: "web", Chat: "c", User: "u",
 			Element: event.Link, Target: event.TargetURL, Title: text, Destination: text})
-		same()
+		if !testing.Short() {
+			same()
+		}
 	}
+	same()
 	require.Equal(t, describeSeries(set.Families(), set.Clock()), describeSeries(part.read(set, set.Clock()).Families(), 0), "Snapshot.Families must match the Set")
 }
 

@@ -56,7 +56,11 @@ func TestCheckpointsOfEarlierReleasesLoad(t *testing.T) {
 			}
 
 			sim, decoder := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(0, set.Clock())}), event.NewDecoder(event.Config{})
-			for range 3000 {
+			events := 3000
+			if testing.Short() {
+				events = 300
+			}
+			for range events {
 				at, e := sim.Next()
 				var read event.Event
 				require.NoError(t, decoder.Decode(nil, e.AppendJSON(nil, ""), &read))
