@@ -153,3 +153,13 @@ func TestErasingAUserClearsTheChatThatBelongsToThem(t *testing.T) {
 	require.Equal(t, 1, l.state.Eraser().Erase("shop", "web", "ada").Chats)
 	require.Zero(t, countHashes(bytesOf(l.state), []uint64{key.Hi, key.Lo}))
 }
+
+// Checkpoints contain these keys, so they must not change.
+func TestKeysOfContactsAndHandledChatsAreStable(t *testing.T) {
+	l := newContactLog()
+	l.apply(step{0, event.MessageUser, "A", "ada"})
+	chat := l.state.chats.Key(1)
+	key := l.state.contactKey(1)
+	require.Equal(t, []uint64{chat, 1}, []uint64{key.Hi, key.Lo})
+	require.Equal(t, key, handledKey(chat))
+}

@@ -63,7 +63,7 @@ func TestVisitsInAnHourThatSpansMidnightGetTheRightDate(t *testing.T) {
 	for _, cohort := range []Cohort{CohortReturning, CohortRequestedHandover} {
 		checkScripts(t, cfg, visitsOf(cohort), map[string]scriptCase{
 			"before midnight": {"ask 9h29m handover 2h handover", ">2, 2>3"},
-			"after midnight":  {"ask 9h30m handover 2h handover", ">3"},
+			"after midnight":  {"ask 9h30m handover 2h handover 24h handover", ">3, 3>4"},
 		})
 	}
 	checkScripts(t, cfg, visitsOf(CohortReturning), map[string]scriptCase{

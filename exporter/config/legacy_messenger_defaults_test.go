@@ -101,3 +101,12 @@ func TestLatestChangesAreKept(t *testing.T) {
 	require.Len(t, changes, maxChanges)
 	require.Equal(t, "from message 40 on: limits.bots: 139 -> 140", changes[maxChanges-1])
 }
+
+func TestChannelWithoutItsOwnTimeoutNeedsNoLegacyConfig(t *testing.T) {
+	c := Defaults()
+	for channel, needed := range map[string]bool{"kiosk": false, "telegram": true} {
+		set := collectors.New(c.KPIs)
+		set.Apply(1e18, &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: channel, Chat: "c", User: "u"}, nil)
+		require.Equal(t, needed, c.LegacyConfig(set) != "", channel)
+	}
+}
