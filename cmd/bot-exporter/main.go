@@ -24,6 +24,7 @@ import (
 	"github.com/prometheus/common/version"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/check"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/buildinfo"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/daemon"
@@ -42,7 +43,7 @@ func main() {
 var commands = []func(*kingpin.Application) (string, cli.Command){
 	daemon.ServeCommand, healthCommand, daemon.DemoCommand, simulateCommand,
 	analysis.ReplayCommand, analysis.BackfillCommand, analysis.ReportCommand, analysis.ChatsCommand, analysis.WhyCommand,
-	analysis.VerdictCommand, checkCommand,
+	analysis.VerdictCommand, check.Command,
 	metricsCommand, checkConfigCommand, inspectCommand, verifyCommand, backupCommand, restoreCommand, eraseCommand, rekeyCommand,
 	partitionsCommand, daemon.ReceiveCommand,
 }

@@ -1,4 +1,4 @@
-package main
+package check
 
 import (
 	"bytes"
@@ -38,7 +38,7 @@ func checkText(text string) (*checker, error) {
 
 // FuzzCheck verifies that check neither panics nor hangs on any file of events or spans.
 func FuzzCheck(f *testing.F) {
-	events, err := os.ReadFile("testdata/sample.ndjson")
+	events, err := os.ReadFile("../../../bot-exporter/testdata/sample.ndjson")
 	require.NoError(f, err)
 	f.Add(string(events[:bytes.LastIndexByte(events[:8<<10], '\n')]))
 	f.Add(`[{"resourceSpans":[{"scopeSpans":[{"spans":[{"traceId":"0AF7651916CD43DD8448EB211C80319C","spanId":"0000000000000001","attributes":[` +

@@ -1,4 +1,5 @@
-package main
+// Package check implements the check command, which validates events, a chat log or saved traces.
+package check
 
 import (
 	"context"
@@ -30,7 +31,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
-func checkCommand(app *kingpin.Application) (string, cli.Command) {
+// Command registers the check command.
+func Command(app *kingpin.Application) (string, cli.Command) {
 	cmd := app.Command("check", "Validate events, a chat log or saved traces.\n\n"+
 		"This command checks events against the event schema. It reads them from a file, or from the stream if you set --nats. It "+
 		"prints the reason for each rejected event, and hints about accepted events that probably contain a mistake. If the file "+
