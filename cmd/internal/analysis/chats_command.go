@@ -30,28 +30,28 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		Envars:       []string{"events", "from", "to", "bot", "channel", "format", "output"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		p, err := flags.newInput(std, "bot-exporter chats")
+		in, err := flags.newInput(std, "bot-exporter chats")
 		if err != nil {
 			return 2, err
 		}
-		defer p.close()
-		format := flags.Format(p.log.WarnConfig)
-		span, err := parseTimeRange(flags.From, "to", flags.To, p.cfg.KPIs.Session.Location)
+		defer in.close()
+		format := flags.Format(in.log.WarnConfig)
+		span, err := parseTimeRange(flags.From, "to", flags.To, in.cfg.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}
-		rows, set := chats.NewRows(p.cfg.KPIs)
+		rows, set := chats.NewRows(in.cfg.KPIs)
 		rows.Bot = flags.Bot
 		rows.Channel = flags.Channel
 		rows.Segment = flags.Segment
 		if os.Getenv("GOGC") == "" {
 			debug.SetGCPercent(50) // All rows stay in memory, and the default GOGC would double their footprint.
 		}
-		if _, err := p.readAndWarn(ctx, set); err != nil {
+		if _, err := in.readAndWarn(ctx, set); err != nil {
 			return 1, err
 		}
 		rows.Finish()
-		stored := p.storedRange(set, p.cfg.KPIs.Session.Location)
+		stored := in.storedRange(set, in.cfg.KPIs.Session.Location)
 		if err := checkFilterMatched(rows.Reader, set); err != nil {
 			return 1, err
 		}
@@ -61,7 +61,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			if format == "json" {
 				write = rows.WriteJSON
 			}
-			written, err = write(w, chats.Table{Span: span, Zone: p.cfg.KPIs.Session.Location, Excel: format == "excel"})
+			written, err = write(w, chats.Table{Span: span, Zone: in.cfg.KPIs.Session.Location, Excel: format == "excel"})
 			return err
 		})
 		if err == nil && written.Rows == 0 {

@@ -69,38 +69,38 @@ type eventInput struct {
 // newInput returns the input that the flags select. The name identifies the NATS connection. The
 // caller must close the input.
 func (f *inputFlags) newInput(std cli.Stdio, name string) (eventInput, error) {
-	p := eventInput{std: std, log: f.logs.NewLogger(std.Err), budget: defaultBudget}
+	in := eventInput{std: std, log: f.logs.NewLogger(std.Err), budget: defaultBudget}
 	var errs [4]error
-	p.cfg, errs[0] = f.settings.Config(p.log.WarnConfig)
-	f.settings.WarnIfTZIgnored(p.cfg, p.log.WarnConfig)
-	p.source, errs[1] = f.broker.SourceOptions()
-	p.cfg.Partition, _, errs[2] = f.partition.Apply(&p.source)
-	p.file, errs[3] = inputfile.New(f.AnalysisFlags, p.cfg, std, p.log.Logger)
-	p.nats = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
-	p.check = f.checkCommand(&p)
-	return p, errors.Join(errs[:]...)
+	in.cfg, errs[0] = f.settings.Config(in.log.WarnConfig)
+	f.settings.WarnIfTZIgnored(in.cfg, in.log.WarnConfig)
+	in.source, errs[1] = f.broker.SourceOptions()
+	in.cfg.Partition, _, errs[2] = f.partition.Apply(&in.source)
+	in.file, errs[3] = inputfile.New(f.AnalysisFlags, in.cfg, std, in.log.Logger)
+	in.nats = f.broker.ConnectionConfig(name, nil) // No logger is needed, because count.Stream reports connection problems.
+	in.check = f.checkCommand(&in)
+	return in, errors.Join(errs[:]...)
 }
 
-func (p *eventInput) close() {
-	if p.file != nil {
-		p.file.Close()
+func (in *eventInput) close() {
+	if in.file != nil {
+		in.file.Close()
 	}
 }
 
 // readAndWarn counts all events like the read method. It also warns if an exporter that was upgraded
 // from an older release would count chats differently, because it keeps the old settings for
 // messenger channels such as Telegram.
-func (p *eventInput) readAndWarn(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
-	end, err = p.read(ctx, set)
+func (in *eventInput) readAndWarn(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
+	end, err = in.read(ctx, set)
 	if err == nil {
-		p.warnAboutLegacySettings(set)
+		in.warnAboutLegacySettings(set)
 	}
 	return end, err
 }
 
-func (p *eventInput) warnAboutLegacySettings(set *collectors.Set) {
-	if lines := p.cfg.LegacyConfig(set); lines != "" && (p.file == nil || p.file.Log == nil) {
-		p.log.Warn(config.LegacyHint+", or set --storage.path to that exporter's data directory", "configuration", lines)
+func (in *eventInput) warnAboutLegacySettings(set *collectors.Set) {
+	if lines := in.cfg.LegacyConfig(set); lines != "" && (in.file == nil || in.file.Log == nil) {
+		in.log.Warn(config.LegacyHint+", or set --storage.path to that exporter's data directory", "configuration", lines)
 	}
 }
 
@@ -123,16 +123,16 @@ func allRejected(set *collectors.Set) bool {
 // storedRange returns the time range of the events that the collector set has counted. It uses the
 // times at which the first and the last event were stored in the stream. If only parts of the
 // stream were read, it returns the range of the whole stream.
-func (p *eventInput) storedRange(set *collectors.Set, zone *time.Location) (span timetext.TimeRange) {
+func (in *eventInput) storedRange(set *collectors.Set, zone *time.Location) (span timetext.TimeRange) {
 	for _, f := range set.Families() {
 		if f.Def() == collectors.Events {
-			span = timetext.TimeRange{From: time.Unix(0, f.Start(0)).In(zone), To: time.Unix(0, cmp.Or(p.fileEnd, set.Clock())).In(zone)}
+			span = timetext.TimeRange{From: time.Unix(0, f.Start(0)).In(zone), To: time.Unix(0, cmp.Or(in.fileEnd, set.Clock())).In(zone)}
 		}
 	}
-	if n := len(p.ranges); n > 0 && p.file == nil {
-		span.From = p.largeStream.From.In(zone)
-		if !p.ranges[n-1].To.IsZero() {
-			span.To = p.largeStream.To.In(zone)
+	if n := len(in.ranges); n > 0 && in.file == nil {
+		span.From = in.largeStream.From.In(zone)
+		if !in.ranges[n-1].To.IsZero() {
+			span.To = in.largeStream.To.In(zone)
 		}
 	}
 	return span
@@ -156,52 +156,52 @@ func checkHasEvents(file *inputfile.File, read count.Result, set *collectors.Set
 }
 
 // read applies all events like readEvents, and then closes the last chats of a file.
-func (p *eventInput) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
-	end, err = p.readEvents(ctx, set)
+func (in *eventInput) read(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
+	end, err = in.readEvents(ctx, set)
 	if err == nil {
-		p.closeLastChats(set)
+		in.closeLastChats(set)
 	}
 	return end, err
 }
 
 // closeLastChats closes the chats of a file that have timed out since its last event. A stream needs
 // no such step, because it contains ticks.
-func (p *eventInput) closeLastChats(set *collectors.Set) {
-	if p.file != nil {
-		count.NewTimeouts(p.cfg.KPIs, set).CloseUntil(time.Now())
+func (in *eventInput) closeLastChats(set *collectors.Set) {
+	if in.file != nil {
+		count.NewTimeouts(in.cfg.KPIs, set).CloseUntil(time.Now())
 	}
 }
 
 // readEvents applies all events of the file or the stream to the collector set, and warns if any
 // were rejected. It fails if all events were rejected, or if a file has no event with a time. It
 // returns the time up to which the stream was read, or the zero time for a file.
-func (p *eventInput) readEvents(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
-	p.warnings = nil
-	if p.file != nil {
-		err = p.readFile(ctx, set)
+func (in *eventInput) readEvents(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
+	in.warnings = nil
+	if in.file != nil {
+		err = in.readFile(ctx, set)
 	} else {
-		end, err = p.readStream(ctx, set)
+		end, err = in.readStream(ctx, set)
 	}
 	if rejected := sumCounter(set, collectors.EventsRejected); err == nil && rejected > 0 {
 		const text = "rejected events are missing from the results"
-		p.log.Warn(text+"; to see why they were rejected, run this command", "command", p.checkAllCommand(), "events", rejected)
-		p.warnings = append(p.warnings, fmt.Sprintf("%s (%s); %s", text, cli.Plural(int(rejected), "event"), p.rejectionHint()))
+		in.log.Warn(text+"; to see why they were rejected, run this command", "command", in.checkAllCommand(), "events", rejected)
+		in.warnings = append(in.warnings, fmt.Sprintf("%s (%s); %s", text, cli.Plural(int(rejected), "event"), in.rejectionHint()))
 	}
 	return end, err
 }
 
-func (p *eventInput) readFile(ctx context.Context, set *collectors.Set) error {
-	read, err := p.file.Apply(ctx, count.NewTimeouts(p.cfg.KPIs, set), count.TimeOrder)
-	p.fileEnd = set.Clock()
+func (in *eventInput) readFile(ctx context.Context, set *collectors.Set) error {
+	read, err := in.file.Apply(ctx, count.NewTimeouts(in.cfg.KPIs, set), count.TimeOrder)
+	in.fileEnd = set.Clock()
 	for _, text := range read.Warnings {
-		p.log.Warn("event file has problems with times or order", "details", text)
+		in.log.Warn("event file has problems with times or order", "details", text)
 	}
-	p.warnings = read.Warnings
+	in.warnings = read.Warnings
 	if err == nil {
-		err = checkHasEvents(p.file, read, set)
+		err = checkHasEvents(in.file, read, set)
 	}
 	if err == nil && set.Clock() == 0 {
-		err = fmt.Errorf(`no event in %s has a time; set the "time" attribute on every event`, inputfile.DisplayName(p.file.Name))
+		err = fmt.Errorf(`no event in %s has a time; set the "time" attribute on every event`, inputfile.DisplayName(in.file.Name))
 	}
 	return err
 }
@@ -209,41 +209,41 @@ func (p *eventInput) readFile(ctx context.Context, set *collectors.Set) error {
 // ErrNoValidEvents indicates that all events that were read from the stream were rejected.
 var ErrNoValidEvents = errors.New("no valid events")
 
-func (p *eventInput) readStream(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
-	o := p.streamOptions
-	o.Ranges = p.ranges
+func (in *eventInput) readStream(ctx context.Context, set *collectors.Set) (end time.Time, err error) {
+	o := in.streamOptions
+	o.Ranges = in.ranges
 	var done, all atomic.Uint64
 	if o.Progress == nil {
-		defer cli.ShowProgress(p.std.Err, p.log.Logger, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })()
+		defer cli.ShowProgress(in.std.Err, in.log.Logger, "processing events", func() (uint64, uint64) { return done.Load(), all.Load() })()
 		o.Progress = func(n, total uint64) {
 			done.Store(n)
 			all.Store(total)
 		}
 	}
-	source, disconnect, err := p.connect(ctx)
+	source, disconnect, err := in.connect(ctx)
 	if err != nil {
 		return end, err
 	}
 	defer disconnect()
-	read, err := count.Stream(ctx, p.cfg, set, source, p.log.Logger, o)
-	p.expired = read.Expired
-	p.streamSize = max(all.Load(), p.largeStream.Messages)
+	read, err := count.Stream(ctx, in.cfg, set, source, in.log.Logger, o)
+	in.expired = read.Expired
+	in.streamSize = max(all.Load(), in.largeStream.Messages)
 	if err == nil && allRejected(set) {
-		err = fmt.Errorf("stream %s has %w; %s", p.source.Stream, ErrNoValidEvents, p.rejectionHint())
+		err = fmt.Errorf("stream %s has %w; %s", in.source.Stream, ErrNoValidEvents, in.rejectionHint())
 	}
 	return read.Opened, err
 }
 
 // connect returns the stream and a function that closes the connection to it.
-func (p *eventInput) connect(ctx context.Context) (source *jetstream.Source, disconnect func(), err error) {
-	p.source.Failed = &jetstream.LastError{}
-	p.source.Logger = p.log.Logger
-	p.nats.Observer.Failed = p.source.Failed.Set
-	nc, err := jetstream.Connect(ctx, p.nats)
+func (in *eventInput) connect(ctx context.Context) (source *jetstream.Source, disconnect func(), err error) {
+	in.source.Failed = &jetstream.LastError{}
+	in.source.Logger = in.log.Logger
+	in.nats.Observer.Failed = in.source.Failed.Set
+	nc, err := jetstream.Connect(ctx, in.nats)
 	if err != nil {
 		return nil, nil, err
 	}
-	if source, err = jetstream.NewSource(nc, p.source); err != nil {
+	if source, err = jetstream.NewSource(nc, in.source); err != nil {
 		nc.Close()
 		return nil, nil, err
 	}
@@ -251,18 +251,18 @@ func (p *eventInput) connect(ctx context.Context) (source *jetstream.Source, dis
 }
 
 // openLargeStream returns the stream if it has more than the given number of messages, and records its
-// extent in p.largeStream. It returns nil for a smaller stream and for a file. It also returns nil if
+// extent in in.largeStream. It returns nil for a smaller stream and for a file. It also returns nil if
 // the stream is unavailable, which the read that follows will retry and report.
-func (p *eventInput) openLargeStream(ctx context.Context, messages uint64) (source *jetstream.Source, disconnect func()) {
-	if p.file != nil {
+func (in *eventInput) openLargeStream(ctx context.Context, messages uint64) (source *jetstream.Source, disconnect func()) {
+	if in.file != nil {
 		return nil, nil
 	}
-	source, disconnect, err := p.connect(ctx)
+	source, disconnect, err := in.connect(ctx)
 	if err != nil {
 		return nil, nil
 	}
-	p.largeStream, err = source.Extent(ctx)
-	if err != nil || p.largeStream.Messages <= messages {
+	in.largeStream, err = source.Extent(ctx)
+	if err != nil || in.largeStream.Messages <= messages {
 		disconnect()
 		return nil, nil
 	}

@@ -19,17 +19,17 @@ type followUp struct {
 	check   string   // the command line that shows why events are rejected
 }
 
-// newFollowUp returns the builder for commands that read the input p. The commands name credential
+// newFollowUp returns the builder for commands that read the input. The commands name credential
 // files, but never contain a credential.
-func (f *inputFlags) newFollowUp(p *eventInput) followUp {
-	next := followUp{program: cli.SuggestedProgram(), flags: slices.Concat(f.SuggestedFlags(), f.settings.SuggestedFlags(p.cfg))}
-	next.segment, next.check = f.Segment, p.checkAllCommand()
-	if p.file == nil {
+func (f *inputFlags) newFollowUp(in *eventInput) followUp {
+	next := followUp{program: cli.SuggestedProgram(), flags: slices.Concat(f.SuggestedFlags(), f.settings.SuggestedFlags(in.cfg))}
+	next.segment, next.check = f.Segment, in.checkAllCommand()
+	if in.file == nil {
 		source, _ := f.broker.SourceOptions() // newInput has reported the error
-		next.flags = append(next.flags, cli.ConnectionFlags(cli.WithAbsolutePaths(p.nats), source)...)
+		next.flags = append(next.flags, cli.ConnectionFlags(cli.WithAbsolutePaths(in.nats), source)...)
 	}
 	next.flags = slices.Concat(next.flags, f.partition.SuggestedFlags(), f.settings.SuggestedStoragePath())
-	if span, err := parseTimeRange("", "to", f.To, p.cfg.KPIs.Session.Location); err == nil && f.To != "" {
+	if span, err := parseTimeRange("", "to", f.To, in.cfg.KPIs.Session.Location); err == nil && f.To != "" {
 		next.flags = append([]string{timeFlag("to", span.To)}, next.flags...)
 	}
 	return next

@@ -44,13 +44,13 @@ func TestFollowUpCommandKeepsTheInputAndTheSettings(t *testing.T) {
 			flags := addInputFlags(app.Command("why", ""), "error", cli.AnalysisCommand{Formats: []string{"text"}})
 			_, err := app.Parse(append([]string{"why"}, c.args...))
 			require.NoError(t, err)
-			p, err := flags.newInput(cli.Stdio{Err: io.Discard}, "test")
+			in, err := flags.newInput(cli.Stdio{Err: io.Discard}, "test")
 			require.NoError(t, err)
 			want := cli.SuggestedProgram() + " verdict --bot=shop" + strings.ReplaceAll(c.want, "DIR", dir)
-			next := flags.newFollowUp(&p)
+			next := flags.newFollowUp(&in)
 			require.Equal(t, want, next.command("shop", "verdict"))
 			require.NotContains(t, next.check, "partition", "the check command has no such flags")
-			require.Equal(t, p.file == nil, slices.Contains(strings.Fields(next.check), "--nats"), next.check)
+			require.Equal(t, in.file == nil, slices.Contains(strings.Fields(next.check), "--nats"), next.check)
 		})
 	}
 }

@@ -11,34 +11,34 @@ import (
 // checkedByDefault is the number of messages that the check command reads from a stream without --last.
 const checkedByDefault = 1000
 
-// checkCommand returns the command line that validates the input p with the same settings.
-func (f *inputFlags) checkCommand(p *eventInput) string {
-	words := slices.Concat([]string{cli.SuggestedProgram(), "check"}, f.SuggestedFlags(), f.settings.SuggestedFlags(p.cfg))
-	if p.file == nil {
+// checkCommand returns the command line that validates the input with the same settings.
+func (f *inputFlags) checkCommand(in *eventInput) string {
+	words := slices.Concat([]string{cli.SuggestedProgram(), "check"}, f.SuggestedFlags(), f.settings.SuggestedFlags(in.cfg))
+	if in.file == nil {
 		// The check command has no --partition, so it gets the partition's own stream and subjects.
 		words = append(words, "--nats")
-		words = append(words, cli.ConnectionFlags(cli.WithAbsolutePaths(p.nats), p.source)...)
+		words = append(words, cli.ConnectionFlags(cli.WithAbsolutePaths(in.nats), in.source)...)
 	}
 	return strings.Join(words, " ")
 }
 
-// checkAllCommand returns p.check with a --last that reaches the oldest message, even after the
+// checkAllCommand returns in.check with a --last that reaches the oldest message, even after the
 // stream has doubled in size.
-func (p *eventInput) checkAllCommand() string {
+func (in *eventInput) checkAllCommand() string {
 	last := uint64(checkedByDefault)
-	for last < 2*p.streamSize {
+	for last < 2*in.streamSize {
 		last *= 10
 	}
 	if last == checkedByDefault {
-		return p.check
+		return in.check
 	}
-	return fmt.Sprintf("%s --last=%d", p.check, last)
+	return fmt.Sprintf("%s --last=%d", in.check, last)
 }
 
 // rejectionHint tells the user how to find out why events were rejected.
-func (p *eventInput) rejectionHint() string {
-	if p.check == "" {
+func (in *eventInput) rejectionHint() string {
+	if in.check == "" {
 		return "to see why, open the exporter's status page"
 	}
-	return `to see why, run "` + p.checkAllCommand() + `"`
+	return `to see why, run "` + in.checkAllCommand() + `"`
 }

@@ -43,21 +43,21 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		Envars:       []string{"events", "from", "to", "format", "output"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		p, err := flags.newInput(std, "bot-exporter report")
+		in, err := flags.newInput(std, "bot-exporter report")
 		if err != nil {
 			return 2, err
 		}
-		defer p.close()
+		defer in.close()
 		var source report.Source
 		if prometheus.URL != "" {
 			if source, err = prometheus.Source(); err != nil {
 				return 2, err
 			}
-			if p.file != nil {
+			if in.file != nil {
 				return 2, errors.New("cannot use both a file and --prometheus.url; choose one data source")
 			}
 		}
-		session := &p.cfg.KPIs.Session
+		session := &in.cfg.KPIs.Session
 		o := report.Options{Windows: session.Windows, RecontactWindow: session.RecontactWindow, Bot: flags.Bot, Channel: flags.Channel}
 		if o.Value, err = report.ParseValue(*chatValue); err != nil {
 			return 2, fmt.Errorf("invalid --chat-value: %w", err)
@@ -65,21 +65,21 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		if o.By, err = parseGroupings(*by); err != nil {
 			return 2, err
 		}
-		if _, err := parseTimeRange(flags.From, "to", flags.To, p.cfg.KPIs.Session.Location); err != nil {
+		if _, err := parseTimeRange(flags.From, "to", flags.To, in.cfg.KPIs.Session.Location); err != nil {
 			return 2, err // fail before a long file is read
 		}
-		if p.file != nil {
-			if err := p.file.Open(ctx); err != nil {
+		if in.file != nil {
+			if err := in.file.Open(ctx); err != nil {
 				return 1, err
 			}
 		}
-		if o.Period, err = p.reportPeriod(flags.From, flags.To); err != nil {
+		if o.Period, err = in.reportPeriod(flags.From, flags.To); err != nil {
 			return 2, err
 		}
 		if o.Period.From.Year() < 1970 {
-			p.log.WarnConfig(fmt.Sprintf("--from=%s is before 1970; check the year", flags.From))
+			in.log.WarnConfig(fmt.Sprintf("--from=%s is before 1970; check the year", flags.From))
 		}
-		format := flags.Format(p.log.WarnConfig)
+		format := flags.Format(in.log.WarnConfig)
 		// CSV and JSON have the breakdowns, as the downloads of /report do, but not again for each day.
 		o.Detailed = format != "table" && !slices.ContainsFunc(o.By, report.IsStep)
 		makeReport := func(o report.Options) (*report.Report, error) {
@@ -89,25 +89,25 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			if source != nil {
 				return report.Make(ctx, source, o)
 			}
-			if stored := p.historySource(ctx, flags.settings.StoragePath(), o.Period); stored != nil {
+			if stored := in.historySource(ctx, flags.settings.StoragePath(), o.Period); stored != nil {
 				return report.Make(ctx, stored, o)
 			}
-			return report.Make(ctx, p.reportSource(), o)
+			return report.Make(ctx, in.reportSource(), o)
 		}
 		return 0, cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
 			r, err := makeReport(o)
-			if period, isNew := periodOfNewInstallation(err); isNew && flags.From == "" && p.file == nil {
+			if period, isNew := periodOfNewInstallation(err); isNew && flags.From == "" && in.file == nil {
 				fmt.Fprintln(std.Err, "bot-exporter: last week has no data, so the report covers the days since", period.From.Format(time.DateOnly))
 				o.Period = period
 				r, err = makeReport(o)
 			}
-			if err != nil && prometheus.URL == "" && p.file == nil {
+			if err != nil && prometheus.URL == "" && in.file == nil {
 				err = fmt.Errorf("%w (the report reads the NATS stream; to query Prometheus instead, set --prometheus.url)", err)
 			}
 			if err != nil {
 				return err
 			}
-			r.Why = flags.suggestWhy(&p)
+			r.Why = flags.suggestWhy(&in)
 			for _, note := range append(r.LayoutNotes(), r.ShortenedPeriodNote(), r.HistoryNote(), r.MissingWindowNote()) {
 				if note != "" && (format == "csv" || format == "json") {
 					fmt.Fprintln(std.Err, "bot-exporter:", note)
@@ -135,13 +135,13 @@ func periodOfNewInstallation(err error) (report.Period, bool) {
 
 // reportPeriod returns the period that --from and --to select. For a chat log, they default to the
 // days of its first and its last message.
-func (p *eventInput) reportPeriod(from, to string) (report.Period, error) {
-	zone := p.cfg.KPIs.Session.Location
-	if p.file == nil || p.file.Log == nil {
+func (in *eventInput) reportPeriod(from, to string) (report.Period, error) {
+	zone := in.cfg.KPIs.Session.Location
+	if in.file == nil || in.file.Log == nil {
 		return report.ParsePeriod(from, to, time.Now(), zone)
 	}
-	first := p.file.Log.Summary.First.In(zone)
-	last := p.file.Log.Summary.Last.In(zone)
+	first := in.file.Log.Summary.First.In(zone)
+	last := in.file.Log.Summary.Last.In(zone)
 	if from == "" && to == "" {
 		return report.PeriodOf(first, last, zone), nil
 	}
@@ -152,29 +152,29 @@ func (p *eventInput) reportPeriod(from, to string) (report.Period, error) {
 }
 
 // reportSource returns the events as a source for a report. A file must be open.
-func (p *eventInput) reportSource() *report.Events {
+func (in *eventInput) reportSource() *report.Events {
 	source := &report.Events{
-		Config: p.cfg.KPIs,
+		Config: in.cfg.KPIs,
 		Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
 			// The report may read the events twice. Silence the log after the first pass, so that its
 			// warnings are not repeated.
-			defer func() { p.log.Logger = slog.New(slog.DiscardHandler) }()
-			end, err := p.readEvents(ctx, set)
+			defer func() { in.log.Logger = slog.New(slog.DiscardHandler) }()
+			end, err := in.readEvents(ctx, set)
 			if err == nil {
-				p.warnAboutLegacySettings(set)
+				in.warnAboutLegacySettings(set)
 			}
 			return end, err
 		},
-		Notes: func() (about, warnings []string) { return nil, p.warnings },
+		Notes: func() (about, warnings []string) { return nil, in.warnings },
 	}
-	if p.file == nil {
-		source.Expired = func() bool { return p.expired }
+	if in.file == nil {
+		source.Expired = func() bool { return in.expired }
 		return source
 	}
-	source.FromFile, source.SinglePass, source.Finish = true, !p.file.Repeatable(), p.closeLastChats
-	if p.file.Log != nil {
-		s := &p.file.Log.Summary
-		source.ChatLog = p.describeChatLog()
+	source.FromFile, source.SinglePass, source.Finish = true, !in.file.Repeatable(), in.closeLastChats
+	if in.file.Log != nil {
+		s := &in.file.Log.Summary
+		source.ChatLog = in.describeChatLog()
 		source.Notes = func() (about, warnings []string) { return s.Lines(), s.Warnings }
 	}
 	return source

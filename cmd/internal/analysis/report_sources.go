@@ -60,14 +60,14 @@ func (f *PrometheusFlags) CheckSelector() error {
 // StreamSource returns the source that the report command uses for a stream, for use in another command.
 // The source opens its own connection and consumer each time it is read, and it logs nothing.
 func StreamSource(cfg config.Config, nats jetstream.Config, source jetstream.Options, o count.StreamOptions) *report.Events {
-	p := &eventInput{cfg: cfg, log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}, nats: nats, source: source, streamOptions: o}
-	return p.reportSource()
+	in := &eventInput{cfg: cfg, log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}, nats: nats, source: source, streamOptions: o}
+	return in.reportSource()
 }
 
 // StreamExtent describes a stream without reading its messages.
 func StreamExtent(ctx context.Context, nats jetstream.Config, options jetstream.Options) (stream.Extent, error) {
-	p := &eventInput{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}, nats: nats, source: options}
-	source, disconnect, err := p.connect(ctx)
+	in := &eventInput{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}, nats: nats, source: options}
+	source, disconnect, err := in.connect(ctx)
 	if err != nil {
 		return stream.Extent{}, err
 	}
@@ -77,29 +77,29 @@ func StreamExtent(ctx context.Context, nats jetstream.Config, options jetstream.
 
 // historySource returns the history of the exporter with the given data directory, if a report on the period should
 // read it instead of the stream. Otherwise, it returns nil.
-func (p *eventInput) historySource(ctx context.Context, storagePath string, period report.Period) *report.History {
-	if storagePath == "" || p.file != nil {
+func (in *eventInput) historySource(ctx context.Context, storagePath string, period report.Period) *report.History {
+	if storagePath == "" || in.file != nil {
 		return nil
 	}
 	dir := cli.CheckpointDir(storagePath)
 	stored, err := storage.LoadHistory(dir)
 	if err != nil {
-		p.log.Info("reading the stream instead of the exporter's history", "reason", err)
+		in.log.Info("reading the stream instead of the exporter's history", "reason", err)
 		return nil
 	}
-	source := &report.History{Files: stored.Files, Settings: p.cfg.KPIs.Session}
+	source := &report.History{Files: stored.Files, Settings: in.cfg.KPIs.Session}
 	source.OnDamage = func(l history.Label, err error) {
-		p.log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
+		in.log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
 	}
-	if !p.countsLike(stored.Checkpoint) {
+	if !in.countsLike(stored.Checkpoint) {
 		return nil
 	}
 	if period.Previous(period.TimeRange).From.UnixNano() < stored.MissedUntil {
-		p.log.Info("reading the stream instead of the exporter's history", "reason", "the history has not been filled since the upgrade")
+		in.log.Info("reading the stream instead of the exporter's history", "reason", "the history has not been filled since the upgrade")
 		return nil
 	}
 	isEnough := source.Suits(period) && source.Reaches(period.To)
-	extent, err := StreamExtent(ctx, p.nats, p.source)
+	extent, err := StreamExtent(ctx, in.nats, in.source)
 	if err != nil && isEnough { // an exporter with an embedded server has stopped
 		return source
 	}
@@ -111,7 +111,7 @@ func (p *eventInput) historySource(ctx context.Context, storagePath string, peri
 }
 
 // countsLike reports whether the flags select the stream and the settings with which a checkpoint was written.
-func (p *eventInput) countsLike(cp *exporter.Checkpoint) bool {
-	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(p.source.Subjects)))
-	return cp.Stream == p.source.Stream && sameSubjects && p.cfg.ChangesFrom(p.cfg.WithFingerprint(cp.Fingerprint)) == ""
+func (in *eventInput) countsLike(cp *exporter.Checkpoint) bool {
+	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(in.source.Subjects)))
+	return cp.Stream == in.source.Stream && sameSubjects && in.cfg.ChangesFrom(in.cfg.WithFingerprint(cp.Fingerprint)) == ""
 }

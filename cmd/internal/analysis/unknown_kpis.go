@@ -13,11 +13,11 @@ import (
 )
 
 // describeChatLog returns what was recognized in the open chat log, or nil if the input is not a chat log.
-func (p *eventInput) describeChatLog() *report.ChatLog {
-	if p.file == nil || p.file.Log == nil {
+func (in *eventInput) describeChatLog() *report.ChatLog {
+	if in.file == nil || in.file.Log == nil {
 		return nil
 	}
-	s := &p.file.Log.Summary
+	s := &in.file.Log.Summary
 	log := &report.ChatLog{NoUsers: !s.HasUsers, HasFallbacks: s.HasFallbacks, AlwaysAnswered: s.AlwaysAnswered, RowsAreChats: s.RowsAreChats}
 	for _, c := range s.Columns {
 		log.Columns = append(log.Columns, c.Meaning)
@@ -31,13 +31,13 @@ func unknownKPIError(log *report.ChatLog, s *collectors.Signal) error {
 }
 
 // whyOutcomesAreUnknown returns the reason if the input is a chat log in which no chat can fail, and "" otherwise.
-func (p *eventInput) whyOutcomesAreUnknown() (string, error) {
-	log := p.describeChatLog()
+func (in *eventInput) whyOutcomesAreUnknown() (string, error) {
+	log := in.describeChatLog()
 	if log == nil || !log.AlwaysAnswered || log.HasFallbacks {
 		return "", nil
 	}
 	hasHandovers := false
-	err := p.file.Log.Each(func(_ int, e *event.Event) error {
+	err := in.file.Log.Each(func(_ int, e *event.Event) error {
 		hasHandovers = hasHandovers || e.Kind == event.HandoverRequested || e.Kind == event.MessageOperator
 		return nil
 	})
@@ -48,11 +48,11 @@ func (p *eventInput) whyOutcomesAreUnknown() (string, error) {
 }
 
 // whyLayoutDictates returns the reason if the layout of a chat log dictates the KPI with the given name, and "" otherwise.
-func (p *eventInput) whyLayoutDictates(kpi string) (string, error) {
-	log := p.describeChatLog()
+func (in *eventInput) whyLayoutDictates(kpi string) (string, error) {
+	log := in.describeChatLog()
 	switch kpi {
 	case collectors.Containment.Name:
-		return p.whyOutcomesAreUnknown()
+		return in.whyOutcomesAreUnknown()
 	case chats.SingleMessageRate.Name, chats.BotMessagesPerChat.Name, chats.RepeatedRate.Name:
 		if log != nil && log.RowsAreChats {
 			return log.Explain(&collectors.Signal{Name: "chat IDs", Columns: []string{"chat"}, HiddenBy: collectors.RowsAreChats}), nil
@@ -62,29 +62,29 @@ func (p *eventInput) whyLayoutDictates(kpi string) (string, error) {
 }
 
 // whyResultIsUnknown returns the reason if the layout of a chat log dictates the result of the why command, and "" otherwise.
-func (p *eventInput) whyResultIsUnknown(r *whyResult) (string, error) {
+func (in *eventInput) whyResultIsUnknown(r *whyResult) (string, error) {
 	switch {
 	case !r.question.AboutOutcomes():
-		return p.whyLayoutDictates(r.question.Name())
+		return in.whyLayoutDictates(r.question.Name())
 	case r.overall().Bad > 0: // A chat can still fail if its answer is very late.
 		return "", nil
 	default:
-		return p.whyOutcomesAreUnknown()
+		return in.whyOutcomesAreUnknown()
 	}
 }
 
 // hideDictatedKPIs lists the KPIs that the layout of a chat log dictates as not measured. The verdict stays the same,
 // because the other KPIs can still be compared.
-func (p *eventInput) hideDictatedKPIs(r *verdict.Result) error {
+func (in *eventInput) hideDictatedKPIs(r *verdict.Result) error {
 	for _, kpi := range []string{collectors.Containment.Name, chats.SingleMessageRate.Name} {
-		reason, err := p.whyLayoutDictates(kpi)
+		reason, err := in.whyLayoutDictates(kpi)
 		if err != nil {
 			return err
 		}
 		if reason == "" {
 			continue
 		}
-		p.std.Warn(fmt.Sprintf("The KPI %q is unknown, because %s", kpi, reason))
+		in.std.Warn(fmt.Sprintf("The KPI %q is unknown, because %s", kpi, reason))
 		markNotMeasured(&r.Comparison, kpi)
 		for i := range r.Bots {
 			markNotMeasured(&r.Bots[i].Comparison, kpi)

@@ -40,22 +40,22 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		Envars:  []string{"events", "bot", "channel", "format"},
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		p, err := flags.newInput(std, "bot-exporter verdict")
+		in, err := flags.newInput(std, "bot-exporter verdict")
 		if err != nil {
 			return 2, err
 		}
-		defer p.close()
-		s := &p.cfg.KPIs.Session
+		defer in.close()
+		zone := in.cfg.KPIs.Session.Location
 		if *since != "" && flags.From != "" && !cli.Inherited("BOT_EXPORTER_SINCE", *since) {
 			return 2, errors.New("--since and --from both set the time of the release; use only one of them")
 		}
 		if *since != "" && flags.From == "" {
-			if _, err := report.ParseSpan(*since, s.Location); err != nil {
+			if _, err := report.ParseSpan(*since, zone); err != nil {
 				return 2, fmt.Errorf("invalid --since: %w", err)
 			}
 			flags.From = *since
 		}
-		span, err := parseTimeRange(flags.From, "to", flags.To, s.Location)
+		span, err := parseTimeRange(flags.From, "to", flags.To, zone)
 		if err != nil {
 			return 2, err
 		}
@@ -65,7 +65,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		o.bot = flags.Bot
 		o.channel = flags.Channel
 		o.segment = flags.Segment
-		format := flags.Format(p.log.WarnConfig)
+		format := flags.Format(in.log.WarnConfig)
 		if (o.old == "") != (o.new == "") || o.old != "" && o.old == o.new {
 			return 2, errors.New("--old and --new must be used together and must have different values")
 		}
@@ -73,16 +73,16 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, fmt.Errorf("invalid --wait-timeout=%s: expected a positive duration, such as 4h", gate.timeout)
 		}
 		gate.progress = std.Err
-		a, err := gate.decide(ctx, &p, o)
+		result, err := gate.decide(ctx, &in, o)
 		if err != nil {
 			return 1, err
 		}
-		return gate.exitCode(a), cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
+		return gate.exitCode(result), cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
 			if format == "json" {
-				printParagraph(std.Err, adjustmentNotes(a))
-				return json.NewEncoder(w).Encode(a)
+				printParagraph(std.Err, adjustmentNotes(result))
+				return json.NewEncoder(w).Encode(result)
 			}
-			return printVerdict(w, a, flags.Bot, flags.newFollowUp(&p))
+			return printVerdict(w, result, flags.Bot, flags.newFollowUp(&in))
 		})
 	}
 }

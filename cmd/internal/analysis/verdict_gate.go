@@ -57,12 +57,12 @@ func addGateFlags(cmd *kingpin.CmdClause) *gate {
 type judgeFunc func(context.Context) (*verdict.Result, error)
 
 // decide returns the final result for the release that o selects.
-func (g *gate) decide(ctx context.Context, p *eventInput, o verdictOptions) (*verdict.Result, error) {
-	judge := func(ctx context.Context) (*verdict.Result, error) { return p.judgeRelease(ctx, o) }
+func (g *gate) decide(ctx context.Context, in *eventInput, o verdictOptions) (*verdict.Result, error) {
+	judge := func(ctx context.Context) (*verdict.Result, error) { return in.judgeRelease(ctx, o) }
 	if g.tooFew != tooFewWait {
 		return judge(ctx)
 	}
-	if p.file != nil {
+	if in.file != nil {
 		fmt.Fprintln(g.progress, "Checking only once, because --too-few=wait needs the NATS stream, and the input is a file.")
 		return judge(ctx)
 	}

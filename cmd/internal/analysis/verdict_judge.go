@@ -52,23 +52,23 @@ func (p *percentage) Set(text string) error {
 
 const maxPercentage = 1_000_000
 
-// readAndJudge is judgeRelease for the events that p.ranges selects.
-func (p *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdict.Result, error) {
-	zone := p.cfg.KPIs.Session.Location
-	collector, set := verdict.NewCollector(p.cfg.KPIs, o.old, o.new)
+// readAndJudge is judgeRelease for the events that in.ranges selects.
+func (in *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdict.Result, error) {
+	zone := in.cfg.KPIs.Session.Location
+	collector, set := verdict.NewCollector(in.cfg.KPIs, o.old, o.new)
 	set.FactsOnly()
 	collector.Bot = o.bot
 	collector.Channel = o.channel
 	collector.Segment = o.segment
-	if _, err := p.readEvents(ctx, set); err != nil {
+	if _, err := in.readEvents(ctx, set); err != nil {
 		return nil, err
 	}
 	// An export can end in the middle of chats, which then look abandoned. The baseline has no such chats, so they stay open and
 	// are left out, unless the whole file is too short for that.
-	stored := p.storedRange(set, zone)
+	stored := in.storedRange(set, zone)
 	end := time.Unix(0, set.Clock()).Add(-verdict.QuietTime)
-	if p.file != nil && stored.Length() <= 2*verdict.QuietTime {
-		p.closeLastChats(set)
+	if in.file != nil && stored.Length() <= 2*verdict.QuietTime {
+		in.closeLastChats(set)
 		if quietSince := time.Now().Add(-verdict.QuietTime); quietSince.Before(stored.To) {
 			end = quietSince
 		} else {
@@ -88,7 +88,7 @@ func (p *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdi
 		return nil, err
 	}
 	if r.Since.After(stored.To) {
-		fmt.Fprintf(p.std.Err, "There are no events after the release. The available events are %s.\n", stored)
+		fmt.Fprintf(in.std.Err, "There are no events after the release. The available events are %s.\n", stored)
 	}
-	return r, p.hideDictatedKPIs(r)
+	return r, in.hideDictatedKPIs(r)
 }

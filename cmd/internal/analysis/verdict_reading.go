@@ -26,39 +26,39 @@ const (
 
 // judgeRelease reads the events and compares a release with its baseline. It can be called
 // repeatedly. If the release has no chats at all, the error wraps verdict.ErrNoChats.
-func (p *eventInput) judgeRelease(ctx context.Context, o verdictOptions) (*verdict.Result, error) {
-	found, err := p.limitToRelease(ctx, o)
+func (in *eventInput) judgeRelease(ctx context.Context, o verdictOptions) (*verdict.Result, error) {
+	found, err := in.limitToRelease(ctx, o)
 	if err != nil {
 		return nil, err
 	}
-	r, err := p.readAndJudge(ctx, o)
+	r, err := in.readAndJudge(ctx, o)
 	// A bot with little traffic may have all of its earlier chats outside the ranges, so that it seems
 	// to have no history. An error is therefore confirmed with the whole stream.
 	if err != nil && found && !errors.Is(err, verdict.ErrNoChats) && ctx.Err() == nil {
-		p.ranges = nil
-		return p.readAndJudge(ctx, o)
+		in.ranges = nil
+		return in.readAndJudge(ctx, o)
 	}
 	return r, err
 }
 
 // limitToRelease restricts the next read of a large stream to the time since the release and its
 // baseline. It reports whether the stream is large and the time of the release is known.
-func (p *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (found bool, err error) {
-	p.ranges = nil
-	source, disconnect := p.openLargeStream(ctx, p.budget)
+func (in *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (found bool, err error) {
+	in.ranges = nil
+	source, disconnect := in.openLargeStream(ctx, in.budget)
 	if source == nil {
 		return false, nil
 	}
 	defer disconnect()
 	since := o.from
-	end := p.largeStream.To.Add(-verdict.QuietTime)
-	searchEnd := p.largeStream.To.Add(time.Nanosecond)
+	end := in.largeStream.To.Add(-verdict.QuietTime)
+	searchEnd := in.largeStream.To.Add(time.Nanosecond)
 	if !o.to.IsZero() && o.to.Before(end) {
 		end = o.to
 		searchEnd = o.to.Add(time.Nanosecond)
 	}
 	if since.IsZero() {
-		if since, err = p.findRelease(ctx, source, o, searchEnd); err != nil {
+		if since, err = in.findRelease(ctx, source, o, searchEnd); err != nil {
 			return false, err
 		}
 	}
@@ -69,26 +69,26 @@ func (p *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (foun
 	needed := []timetext.TimeRange{{From: since.Add(-verdictHistory), To: end}}
 	if o.new == "" {
 		// The stream may grow before it is read, which can change the days to compare with.
-		zone := p.cfg.KPIs.Session.Location
+		zone := in.cfg.KPIs.Session.Location
 		span := timetext.TimeRange{From: since.In(zone), To: end.In(zone)}
 		grown := timetext.TimeRange{From: span.From, To: span.To.Add(verdict.QuietTime)}
 		for _, days := range append(lookback.BaselineDays(span), lookback.BaselineDays(grown)...) {
 			needed = append(needed, lookback.DaysEarlier(span, days))
 		}
 	}
-	p.ranges = lookback.Pad(needed, verdictMargin, verdictMargin, p.largeStream.To)
+	in.ranges = lookback.Pad(needed, verdictMargin, verdictMargin, in.largeStream.To)
 	return found, nil
 }
 
 // findRelease returns the time of the latest custom event "release" before end or, if o names a new
 // version, of that version's first event. It returns the zero time if there is no such event.
-func (p *eventInput) findRelease(ctx context.Context, source stream.Seeker, o verdictOptions, end time.Time) (time.Time, error) {
+func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o verdictOptions, end time.Time) (time.Time, error) {
 	var quiet time.Duration
 	if o.new != "" {
 		quiet = verdictHistory
 	}
 	scan := func(ctx context.Context, r timetext.TimeRange) (found time.Time, err error) {
-		set := collectors.New(p.cfg.KPIs)
+		set := collectors.New(in.cfg.KPIs)
 		set.FactsOnly()
 		set.OnFact(func(f *session.Fact) {
 			if f.Kind == event.None || o.bot != "" && f.Bot != o.bot {
@@ -105,8 +105,8 @@ func (p *eventInput) findRelease(ctx context.Context, source stream.Seeker, o ve
 				}
 			}
 		})
-		_, err = count.Stream(ctx, p.cfg, set, source, p.log.Logger, count.StreamOptions{Ranges: []timetext.TimeRange{r}})
+		_, err = count.Stream(ctx, in.cfg, set, source, in.log.Logger, count.StreamOptions{Ranges: []timetext.TimeRange{r}})
 		return found, err
 	}
-	return lookback.Search(ctx, timetext.TimeRange{From: p.largeStream.From, To: end}, quiet, scan)
+	return lookback.Search(ctx, timetext.TimeRange{From: in.largeStream.From, To: end}, quiet, scan)
 }

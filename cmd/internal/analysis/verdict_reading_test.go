@@ -31,15 +31,15 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 		"canary":             {verdictOptions{old: "/old", new: "/new"}, ago(9)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			p := inputWithBudget(t, 1000, nats...)
-			got, err := p.judgeRelease(t.Context(), c.verdictOptions)
+			in := inputWithBudget(t, 1000, nats...)
+			got, err := in.judgeRelease(t.Context(), c.verdictOptions)
 			require.NoError(t, err)
 			require.WithinDuration(t, c.since, got.Since, 30*time.Minute)
-			require.NotEmpty(t, p.ranges)
-			for _, r := range p.ranges {
+			require.NotEmpty(t, in.ranges)
+			for _, r := range in.ranges {
 				require.False(t, r.From.Before(ago(65)) && (r.To.IsZero() || r.To.After(ago(65))), "the range %s has hours that are not needed", r)
 			}
-			require.Equal(t, c.to.IsZero(), p.ranges[len(p.ranges)-1].To.IsZero(), "reading must stop after --to")
+			require.Equal(t, c.to.IsZero(), in.ranges[len(in.ranges)-1].To.IsZero(), "reading must stop after --to")
 
 			want, err := inputWithBudget(t, defaultBudget, nats...).judgeRelease(t.Context(), c.verdictOptions)
 			require.NoError(t, err)
@@ -49,10 +49,10 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 		})
 	}
 
-	p := inputWithBudget(t, 1000, nats...)
-	_, err := p.judgeRelease(t.Context(), verdictOptions{old: "/old", new: "/missing"})
+	in := inputWithBudget(t, 1000, nats...)
+	_, err := in.judgeRelease(t.Context(), verdictOptions{old: "/old", new: "/missing"})
 	require.ErrorIs(t, err, verdict.ErrNoChats)
-	_, err = p.judgeRelease(t.Context(), verdictOptions{to: ago(40)})
+	_, err = in.judgeRelease(t.Context(), verdictOptions{to: ago(40)})
 	require.ErrorContains(t, err, `there is no custom event named "release"`)
 }
 

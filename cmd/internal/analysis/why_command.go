@@ -39,13 +39,13 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 	})
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		question, err := why.Lookup(*name)
-		p, inputErr := flags.newInput(std, "bot-exporter why")
+		in, inputErr := flags.newInput(std, "bot-exporter why")
 		if err = errors.Join(err, inputErr); err != nil {
 			return 2, err
 		}
-		defer p.close()
-		format := flags.Format(p.log.WarnConfig)
-		span, err := parseTimeRange(flags.From, "to", flags.To, p.cfg.KPIs.Session.Location)
+		defer in.close()
+		format := flags.Format(in.log.WarnConfig)
+		span, err := parseTimeRange(flags.From, "to", flags.To, in.cfg.KPIs.Session.Location)
 		if err != nil {
 			return 2, err
 		}
@@ -53,12 +53,12 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("invalid --chat-url: expected a URL that contains {chat} as a placeholder for the chat ID")
 		}
 		scope := whyScope{span: span, bot: flags.Bot, channel: flags.Channel, segment: flags.Segment, maxEvents: *maxEvents}
-		cases, set, read, err := p.readCases(ctx, question, scope)
+		cases, set, read, err := in.readCases(ctx, question, scope)
 		if err != nil {
 			return 1, err
 		}
-		stored := p.storedRange(set, p.cfg.KPIs.Session.Location)
-		if p.file != nil {
+		stored := in.storedRange(set, in.cfg.KPIs.Session.Location)
+		if in.file != nil {
 			cases.AssumeQuietUntil(time.Now())
 		}
 		if span.To.IsZero() {
@@ -70,7 +70,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if err := checkFilterMatched(cases.Reader, set); err != nil {
 			return 1, err
 		}
-		log := p.describeChatLog()
+		log := in.describeChatLog()
 		if err := checkKPIIsKnown(question, cases, log); err != nil {
 			return 1, err
 		}
@@ -79,7 +79,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		// An export can end in the middle of chats, which then look abandoned. A problem that seems to
 		// begin only in those last minutes is therefore not reported.
 		cut := stored.To.Add(-cases.IdleTime())
-		if p.file != nil && span.From.IsZero() && answer.Since.After(cut) && cut.After(stored.From) {
+		if in.file != nil && span.From.IsZero() && answer.Since.After(cut) && cut.After(stored.From) {
 			answer = cases.Explain(span.From, cut)
 			judgedUntil = cut
 		}
@@ -91,8 +91,8 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		case answer.Before.All == 0 && !answer.SideBySide:
 			return 1, errors.New("no chats before --from to compare with; choose a later time, or omit --from")
 		}
-		result := whyResult{Answer: answer, question: answer.Question, link: *link, zone: p.cfg.KPIs.Session.Location, read: read}
-		result.bot, result.next = flags.Bot, flags.newFollowUp(&p)
+		result := whyResult{Answer: answer, question: answer.Question, link: *link, zone: in.cfg.KPIs.Session.Location, read: read}
+		result.bot, result.next = flags.Bot, flags.newFollowUp(&in)
 		if !answer.Since.IsZero() {
 			result.release = cases.NearestRelease(answer.Since)
 		}
@@ -100,7 +100,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 			result.excludedAfter = judgedUntil
 		}
 		result.fromRelease = result.release != nil && result.release.At.Sub(span.From).Abs() < time.Minute
-		result.unknownReason, err = p.whyResultIsUnknown(&result)
+		result.unknownReason, err = in.whyResultIsUnknown(&result)
 		if err != nil {
 			return 1, err
 		}

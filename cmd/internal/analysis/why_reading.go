@@ -35,25 +35,25 @@ func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
 
 // readCases reads the events that a question needs. It returns the cases, the set that has fed them,
 // and the part of the stream that they come from.
-func (p *eventInput) readCases(ctx context.Context, q *why.Question, scope whyScope) (*why.Cases, *collectors.Set, coverage, error) {
+func (in *eventInput) readCases(ctx context.Context, q *why.Question, scope whyScope) (*why.Cases, *collectors.Set, coverage, error) {
 	request := lookback.Request{
-		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: p.cfg.KPIs.Session.Location,
-		Budget: cmp.Or(scope.maxEvents, p.budget),
+		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: in.cfg.KPIs.Session.Location,
+		Budget: cmp.Or(scope.maxEvents, in.budget),
 	}
 	for final := scope.maxEvents > 0 || scope.bot+scope.channel+scope.segment == ""; ; final = true {
-		read, err := p.chooseSample(ctx, request)
+		read, err := in.chooseSample(ctx, request)
 		if err != nil {
 			return nil, nil, read, err
 		}
-		cases, set := why.New(q, p.cfg.KPIs)
+		cases, set := why.New(q, in.cfg.KPIs)
 		set.FactsOnly()
 		cases.Bot = scope.bot
 		cases.Channel = scope.channel
 		cases.Segment = scope.segment
 		cases.Periods = read.Periods
 		cases.Until = scope.span.To
-		p.ranges = read.Ranges
-		_, err = p.read(ctx, set)
+		in.ranges = read.Ranges
+		_, err = in.read(ctx, set)
 		cases.Finish()
 		share := float64(cases.Matched) / float64(request.Budget)
 		if err != nil || final || !read.partial || share >= rareShare {
@@ -65,18 +65,18 @@ func (p *eventInput) readCases(ctx context.Context, q *why.Question, scope whySc
 }
 
 // chooseSample returns the part of the stream to read, which is empty if all events are to be read.
-func (p *eventInput) chooseSample(ctx context.Context, r lookback.Request) (c coverage, err error) {
-	source, disconnect := p.openLargeStream(ctx, r.Budget)
+func (in *eventInput) chooseSample(ctx context.Context, r lookback.Request) (c coverage, err error) {
+	source, disconnect := in.openLargeStream(ctx, r.Budget)
 	if source == nil {
 		return c, nil
 	}
 	defer disconnect()
-	c.Sample, err = lookback.Choose(ctx, source, p.largeStream, r)
+	c.Sample, err = lookback.Choose(ctx, source, in.largeStream, r)
 	if err == nil {
-		c.streamMessages = p.largeStream.Messages
+		c.streamMessages = in.largeStream.Messages
 		c.zone = r.Zone
 		c.hasFrom = !r.From.IsZero()
-		c.partial = len(c.Periods) > 1 || c.Periods[0].From.After(p.largeStream.From)
+		c.partial = len(c.Periods) > 1 || c.Periods[0].From.After(in.largeStream.From)
 	}
 	return c, err
 }

@@ -31,17 +31,17 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			q, err := why.Lookup(c.question)
 			require.NoError(t, err)
-			p := inputWithBudget(t, budget, append(c.flags, nats...)...)
-			part, set, read, err := p.readCases(t.Context(), q, whyScope{span: c.span})
+			in := inputWithBudget(t, budget, append(c.flags, nats...)...)
+			part, set, read, err := in.readCases(t.Context(), q, whyScope{span: c.span})
 			require.NoError(t, err)
 			require.GreaterOrEqual(t, len(read.Periods), 4)
 			require.InDelta(t, 0.9*budget, sumCounter(set, collectors.Events), 0.15*budget, "events read")
 			require.Zero(t, sumCounter(set, collectors.ClockDoubted))
 			require.Zero(t, sumCounter(set, collectors.EventsLost))
 
-			whole, wholeSet := why.New(q, p.cfg.KPIs)
-			whole.Periods, whole.Until, p.ranges = read.Periods, c.span.To, nil
-			_, err = p.read(t.Context(), wholeSet)
+			whole, wholeSet := why.New(q, in.cfg.KPIs)
+			whole.Periods, whole.Until, in.ranges = read.Periods, c.span.To, nil
+			_, err = in.read(t.Context(), wholeSet)
 			require.NoError(t, err)
 			from := read.Periods[len(read.Periods)-1].From
 			got, want := part.Explain(from, simulatedEnd), whole.Explain(from, simulatedEnd)

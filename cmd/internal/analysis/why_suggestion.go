@@ -33,13 +33,13 @@ func SuggestWhy(flags []string) report.WhyCommand {
 	}
 }
 
-// suggestWhy is like SuggestWhy for a report of the input p. It returns nil for standard input, which cannot be read again.
-func (f *inputFlags) suggestWhy(p *eventInput) report.WhyCommand {
+// suggestWhy is like SuggestWhy for a report of the input. It returns nil for standard input, which cannot be read again.
+func (f *inputFlags) suggestWhy(in *eventInput) report.WhyCommand {
 	if file, _ := f.File(); file == "-" { // newInput has reported the error
 		return nil
 	}
 	isScope := func(flag string) bool {
 		return strings.HasPrefix(flag, "--to=") || strings.HasPrefix(flag, "--channel=")
 	}
-	return SuggestWhy(slices.DeleteFunc(f.newFollowUp(p).flags, isScope))
+	return SuggestWhy(slices.DeleteFunc(f.newFollowUp(in).flags, isScope))
 }

@@ -49,20 +49,20 @@ func New() *Tracker {
 	if err := json.Unmarshal(needsJSON, &all); err != nil {
 		panic("BUG: needs.json: " + err.Error())
 	}
-	s := &Tracker{}
+	t := &Tracker{}
 	for _, n := range all {
 		fields := slices.DeleteFunc(event.Fields(), func(f event.Field) bool {
 			return n.Field == "" || f.Path() != "data."+n.Field && f.Path() != "data."+n.Alternative
 		})
-		s.unmet = append(s.unmet, need{n, fields})
+		t.unmet = append(t.unmet, need{n, fields})
 	}
-	return s
+	return t
 }
 
 // Add marks the kind of e and the fields that are set in e as seen. Call it for each event that is
 // counted.
-func (s *Tracker) Add(e *event.Event) {
-	s.unmet = slices.DeleteFunc(s.unmet, func(n need) bool {
+func (t *Tracker) Add(e *event.Event) {
+	t.unmet = slices.DeleteFunc(t.unmet, func(n need) bool {
 		return (n.Kind == "" || n.Kind == e.Kind.String()) &&
 			(n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.IsSet(e) }))
 	})
@@ -70,8 +70,8 @@ func (s *Tracker) Add(e *event.Event) {
 
 // AddExplicitDefaults marks the fields as seen that the payload of e sets to their default value.
 // Add misses these fields, because a decoded event does not show whether a default was sent.
-func (s *Tracker) AddExplicitDefaults(e *event.Event, payload []byte) {
-	s.unmet = slices.DeleteFunc(s.unmet, func(n need) bool {
+func (t *Tracker) AddExplicitDefaults(e *event.Event, payload []byte) {
+	t.unmet = slices.DeleteFunc(t.unmet, func(n need) bool {
 		return n.Kind == e.Kind.String() && slices.ContainsFunc(n.fields, func(f event.Field) bool {
 			if f.Default != 0 && strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) { // the receiver never encodes a default
 				return true
@@ -101,10 +101,10 @@ func hasValue(object []byte, path string) bool {
 
 // Missing returns the event kinds and fields that panels need but no event has provided. If an
 // event kind is missing entirely, its fields are not listed separately.
-func (s *Tracker) Missing() []Need {
+func (t *Tracker) Missing() []Need {
 	missingKinds := map[string]bool{}
 	var list []Need
-	for _, n := range s.unmet { // each kind is listed before its fields
+	for _, n := range t.unmet { // each kind is listed before its fields
 		if n.Field == "" {
 			missingKinds[n.Kind] = true
 		}

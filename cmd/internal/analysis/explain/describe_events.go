@@ -195,13 +195,13 @@ func (p *phrases) time(f *session.Fact) {
 }
 
 // describeEnd describes how a chat ended.
-func (t *Explainer) describeEnd(c *session.Chat) string {
+func (ex *Explainer) describeEnd(c *session.Chat) string {
 	how := map[session.Reason]string{
 		session.ReasonExplicit: "chat closed",
 		session.ReasonIdle:     "chat timed out",
 		session.ReasonEvicted:  "chat closed early because too many chats are open (chats.max_open)",
 	}[c.Reason]
-	if t.atEnd {
+	if ex.atEnd {
 		how = "chat is still open and will time out unless more events arrive"
 	}
 	switch {

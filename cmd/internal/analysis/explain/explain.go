@@ -64,103 +64,103 @@ type openChat struct {
 // New returns an Explainer with empty state.
 func New(cfg collectors.Config) *Explainer {
 	s := cfg.Session
-	t := &Explainer{set: collectors.New(cfg), open: map[uint32]*openChat{}, closed: map[string]bool{}, raters: map[string]string{},
+	ex := &Explainer{set: collectors.New(cfg), open: map[uint32]*openChat{}, closed: map[string]bool{}, raters: map[string]string{},
 		maxIdle: max(s.IdleTimeout, s.OperatorTimeout)}
 	for _, timeout := range s.IdleTimeouts {
-		t.maxIdle = max(t.maxIdle, timeout)
+		ex.maxIdle = max(ex.maxIdle, timeout)
 	}
-	t.maxIdle += s.MaxFuture // an event's time may be this far ahead of stream time
-	t.set.OnFact(t.describe)
-	return t
+	ex.maxIdle += s.MaxFuture // an event's time may be this far ahead of stream time
+	ex.set.OnFact(ex.describe)
+	return ex
 }
 
 // Explain applies a message and describes the result. It returns a line for each chat that timed
 // out before the message, followed by a line for the event itself. A rejected message gets no line
 // of its own. The lines are valid until the next call.
-func (t *Explainer) Explain(stored int64, e *event.Event, reject *event.Reject) []Line {
-	t.lines = t.lines[:0]
-	if t.table && stored > t.set.Clock() { // A long gap in a sorted table is real, so time.max_jump must not apply.
-		t.advance(stored)
+func (ex *Explainer) Explain(stored int64, e *event.Event, reject *event.Reject) []Line {
+	ex.lines = ex.lines[:0]
+	if ex.table && stored > ex.set.Clock() { // A long gap in a sorted table is real, so time.max_jump must not apply.
+		ex.advance(stored)
 	}
-	switch t.set.Apply(stored, e, reject) {
+	switch ex.set.Apply(stored, e, reject) {
 	case collectors.Ignored:
-		t.statsFor(e).ignored++
-		t.addLine(e, "ignored because data.env is test")
+		ex.statsFor(e).ignored++
+		ex.addLine(e, "ignored because data.env is test")
 	case collectors.Duplicate:
-		t.statsFor(e).duplicates++
-		t.addLine(e, "ignored as a duplicate")
+		ex.statsFor(e).duplicates++
+		ex.addLine(e, "ignored as a duplicate")
 	}
-	if last := len(t.lines) - 1; stored > t.set.Clock() && last >= 0 && t.lines[last].Kind != "" {
-		t.lines[last].Text += "; the time at which the event was stored is implausibly far ahead and was ignored (time.max_jump)"
+	if last := len(ex.lines) - 1; stored > ex.set.Clock() && last >= 0 && ex.lines[last].Kind != "" {
+		ex.lines[last].Text += "; the time at which the event was stored is implausibly far ahead and was ignored (time.max_jump)"
 	}
-	return t.lines
+	return ex.lines
 }
 
 // End advances stream time until all chats are closed, and describes how each of them ends.
-func (t *Explainer) End() []Line {
-	t.lines = t.lines[:0]
-	end := t.set.Clock() + int64(t.maxIdle)
-	if t.table { // No more rows will arrive, so a chat whose timeout has passed is over.
-		t.advance(min(end, time.Now().UnixNano()))
+func (ex *Explainer) End() []Line {
+	ex.lines = ex.lines[:0]
+	end := ex.set.Clock() + int64(ex.maxIdle)
+	if ex.table { // No more rows will arrive, so a chat whose timeout has passed is over.
+		ex.advance(min(end, time.Now().UnixNano()))
 	}
-	t.atEnd = true
-	t.advance(end)
-	return t.lines
+	ex.atEnd = true
+	ex.advance(end)
+	return ex.lines
 }
 
 // advance moves stream time forward.
-func (t *Explainer) advance(to int64) {
+func (ex *Explainer) advance(to int64) {
 	var tick event.Event
 	// Apply an empty event (a tick) to advance stream time. Do it twice, because a large jump in
 	// time is accepted only if a second message confirms it.
 	for range 2 {
-		t.set.Apply(to, &tick, nil)
+		ex.set.Apply(to, &tick, nil)
 	}
 }
 
-func (t *Explainer) addLine(e *event.Event, text string) {
-	t.lines = append(t.lines, Line{chatOf(e), e.Kind.String(), text})
+func (ex *Explainer) addLine(e *event.Event, text string) {
+	ex.lines = append(ex.lines, Line{chatOf(e), e.Kind.String(), text})
 }
 
 func chatName(e *event.Event) string {
 	return Chat{e.Bot, e.Channel, e.Chat}.String()
 }
 
-// describe appends to t.lines what an event did, or which chats timed out.
-func (t *Explainer) describe(f *session.Fact) {
+// describe appends to ex.lines what an event did, or which chats timed out.
+func (ex *Explainer) describe(f *session.Fact) {
 	if f.Kind == event.None {
 		for i := range f.Closed {
-			c := t.closeChat(&f.Closed[i])
-			t.lines = append(t.lines, Line{Chat: c.name, Text: t.describeEnd(&f.Closed[i])})
+			c := ex.closeChat(&f.Closed[i])
+			ex.lines = append(ex.lines, Line{Chat: c.name, Text: ex.describeEnd(&f.Closed[i])})
 		}
 		return
 	}
 	var parts phrases
 	for i := range f.Closed {
 		if ended := &f.Closed[i]; ended.Session != f.Session { // another chat was evicted, because too many chats are open
-			c := t.closeChat(ended)
-			t.lines = append(t.lines, Line{Chat: c.name, Text: t.describeEnd(ended)})
+			c := ex.closeChat(ended)
+			ex.lines = append(ex.lines, Line{Chat: c.name, Text: ex.describeEnd(ended)})
 		}
 	}
-	t.describeSession(f, &parts)
+	ex.describeSession(f, &parts)
 	parts.event(f)
 	parts.segment(f)
-	parts.rater(f, t.raters)
-	parts.user(f, t.table)
+	parts.rater(f, ex.raters)
+	parts.user(f, ex.table)
 	parts.time(f)
-	t.statsFor(f.Event).addEvent(f)
+	ex.statsFor(f.Event).addEvent(f)
 	for i := range f.Closed {
 		if ended := &f.Closed[i]; ended.Session == f.Session {
-			t.closeChat(ended)
-			parts.add("%s", t.describeEnd(ended))
+			ex.closeChat(ended)
+			parts.add("%s", ex.describeEnd(ended))
 		}
 	}
-	t.addLine(f.Event, strings.Join(parts, "; "))
+	ex.addLine(f.Event, strings.Join(parts, "; "))
 }
 
 // describeSession adds a clause about the event's effect on its chat, such as "chat opened". It
 // also updates the chat's state.
-func (t *Explainer) describeSession(f *session.Fact, parts *phrases) {
+func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 	if f.Kind.Has(event.Standalone) {
 		return
 	}
@@ -168,19 +168,19 @@ func (t *Explainer) describeSession(f *session.Fact, parts *phrases) {
 		switch {
 		case f.Kind.Has(event.OpensChat):
 			parts.add("arrived just after its chat ended, so it is counted without reopening the chat")
-		case t.closed[chatName(f.Event)]:
+		case ex.closed[chatName(f.Event)]:
 			parts.add("chat has already ended")
 		default:
 			parts.add("no open chat has this ID")
 		}
 		return
 	}
-	c := t.open[f.Session]
+	c := ex.open[f.Session]
 	if c == nil {
-		c = &openChat{name: chatOf(f.Event), stats: t.statsFor(f.Event)}
-		t.open[f.Session] = c
+		c = &openChat{name: chatOf(f.Event), stats: ex.statsFor(f.Event)}
+		ex.open[f.Session] = c
 		switch {
-		case t.closed[c.name.String()]:
+		case ex.closed[c.name.String()]:
 			parts.add("new chat opened with the ID of an earlier chat")
 		case f.Initiator != session.NotStarted:
 			parts.add("chat opened")
@@ -208,10 +208,10 @@ func (t *Explainer) describeSession(f *session.Fact, parts *phrases) {
 	c.clickedQuickReply = c.clickedQuickReply || f.Element == event.QuickReply
 }
 
-func (t *Explainer) closeChat(ended *session.Chat) *openChat {
-	c := t.open[ended.Session]
-	delete(t.open, ended.Session)
-	t.closed[c.name.String()] = true
+func (ex *Explainer) closeChat(ended *session.Chat) *openChat {
+	c := ex.open[ended.Session]
+	delete(ex.open, ended.Session)
+	ex.closed[c.name.String()] = true
 	c.stats.addChat(c, ended)
 	return c
 }

@@ -71,92 +71,92 @@ func (v *distinctValues) looksLikeFreeText() bool {
 	return len(v.values) > 20 && 2*len(v.values) > v.total
 }
 
-func (t *Explainer) statsFor(e *event.Event) *channelStats {
-	for _, p := range t.allStats {
-		if p.bot == e.Bot && p.channel == e.Channel {
-			return p
+func (ex *Explainer) statsFor(e *event.Event) *channelStats {
+	for _, s := range ex.allStats {
+		if s.bot == e.Bot && s.channel == e.Channel {
+			return s
 		}
 	}
-	p := &channelStats{bot: strings.Clone(e.Bot), channel: strings.Clone(e.Channel)}
-	t.allStats = append(t.allStats, p)
-	return p
+	s := &channelStats{bot: strings.Clone(e.Bot), channel: strings.Clone(e.Channel)}
+	ex.allStats = append(ex.allStats, s)
+	return s
 }
 
-func (p *channelStats) addEvent(f *session.Fact) {
-	p.events++
+func (s *channelStats) addEvent(f *session.Fact) {
+	s.events++
 	switch {
 	case strings.HasPrefix(f.Event.Source, exporter.TraceSourcePrefix):
-		p.traced++
+		s.traced++
 	case f.Kind == event.MessageUser, f.Kind == event.MessageBot:
-		p.directMessages++
+		s.directMessages++
 	}
-	p.errors.add(f.Error)
-	p.topics.add(f.Event.Topic)
-	p.keys.add(f.Key)
+	s.errors.add(f.Error)
+	s.topics.add(f.Event.Topic)
+	s.keys.add(f.Key)
 	if changesSegment(f) {
-		p.segmentChanges++
+		s.segmentChanges++
 	}
 	if f.Kind == event.AgentTriggered {
-		p.agents.add(f.Agent.ID)
+		s.agents.add(f.Agent.ID)
 	}
 	switch f.Kind {
 	case event.MessageUser:
-		p.userMessages++
+		s.userMessages++
 	case event.HandoverRequested:
-		p.requests++
+		s.requests++
 	case event.HandoverAccepted:
-		p.accepted++
+		s.accepted++
 	case event.CSATSubmitted:
 		if f.Scale == event.DefaultScale {
-			p.csatRatings++
-			p.maxScore = max(p.maxScore, f.Score)
+			s.csatRatings++
+			s.maxScore = max(s.maxScore, f.Score)
 		}
 	}
 	if f.IsFirstAnswer {
-		p.replies++
+		s.replies++
 	}
 	if f.NewUser {
-		p.users++
+		s.users++
 	}
 	switch delay := time.Duration(f.Stored - f.At); {
 	case !f.HasTime:
 		return
 	case f.Clamped != session.Unclamped:
-		p.clamped++
+		s.clamped++
 		if f.Event.Time < f.Stored {
-			p.tooOld++
+			s.tooOld++
 		}
-	case p.timed == p.clamped || delay < p.minDelay:
-		p.minDelay = delay
+	case s.timed == s.clamped || delay < s.minDelay:
+		s.minDelay = delay
 	}
-	p.timed++
+	s.timed++
 	if f.At > f.Stored+int64(time.Second) {
-		p.future++
+		s.future++
 	}
 }
 
 // reliesOnTraces reports whether the bot sends traces and no message events. If its chats are
 // incomplete, the remedy is in the summary of its traces, and sending events would be bad advice.
-func (p *channelStats) reliesOnTraces() bool { return p.traced > 0 && p.directMessages == 0 }
+func (s *channelStats) reliesOnTraces() bool { return s.traced > 0 && s.directMessages == 0 }
 
-func (p *channelStats) addChat(c *openChat, ended *session.Chat) {
+func (s *channelStats) addChat(c *openChat, ended *session.Chat) {
 	if c.events == 1 {
-		p.singleEvent++
+		s.singleEvent++
 	}
 	switch {
 	case ended.Started:
-		p.chats++
-		p.sources.add(c.source)
-		p.segments.add(ended.Segment)
-		p.outcomes[ended.Outcome]++
+		s.chats++
+		s.sources.add(c.source)
+		s.segments.add(ended.Segment)
+		s.outcomes[ended.Outcome]++
 		if !c.userKnown {
-			p.anonymous++
+			s.anonymous++
 		}
 		if ended.Outcome == session.Unengaged && c.clickedQuickReply {
-			p.clickOnly++
+			s.clickOnly++
 		}
 	case ended.ProactiveResult == session.NotProactive:
-		p.botOnly++
+		s.botOnly++
 	}
 }
 
@@ -171,86 +171,86 @@ const minCSATRatings = 20
 // checks detect likely mistakes in a bot's integration. Each returns a warning, or "" if it finds
 // no problem.
 var checks = []func(*channelStats) string{
-	func(p *channelStats) string {
-		return warnIf(p.userMessages > 0 && p.replies == 0,
+	func(s *channelStats) string {
+		return warnIf(s.userMessages > 0 && s.replies == 0,
 			"found %s but no bot responses; send a message.bot event for each response, with the same data.chat as the user's message",
-			cli.Plural(p.userMessages, "user message"))
+			cli.Plural(s.userMessages, "user message"))
 	},
-	func(p *channelStats) string {
-		return warnIf(p.botOnly > maxCoincidences && p.chats == 0 && !p.reliesOnTraces(),
-			"all %d chats have bot activity but no user activity; send a message.user event for each user message", p.botOnly)
+	func(s *channelStats) string {
+		return warnIf(s.botOnly > maxCoincidences && s.chats == 0 && !s.reliesOnTraces(),
+			"all %d chats have bot activity but no user activity; send a message.user event for each user message", s.botOnly)
 	},
-	func(p *channelStats) string {
-		return warnIf(p.clickOnly > 0, "%d of %s ended as unengaged because quick reply clicks had no message.user event; for each "+
-			"such click, also send message.user with data.input set to button", p.clickOnly, cli.Plural(p.chats, "chat"))
+	func(s *channelStats) string {
+		return warnIf(s.clickOnly > 0, "%d of %s ended as unengaged because quick reply clicks had no message.user event; for each "+
+			"such click, also send message.user with data.input set to button", s.clickOnly, cli.Plural(s.chats, "chat"))
 	},
-	func(p *channelStats) string {
-		return warnIf(p.anonymous*10 > p.chats, "no user ID in %d of %s; set data.user", p.anonymous, cli.Plural(p.chats, "chat"))
+	func(s *channelStats) string {
+		return warnIf(s.anonymous*10 > s.chats, "no user ID in %d of %s; set data.user", s.anonymous, cli.Plural(s.chats, "chat"))
 	},
-	func(p *channelStats) string {
-		return warnIf(p.singleEvent > maxCoincidences && p.singleEvent == p.chats+p.botOnly && !p.reliesOnTraces(),
-			"all %d chats have only one event; use the same data.chat for all events of a chat", p.singleEvent)
+	func(s *channelStats) string {
+		return warnIf(s.singleEvent > maxCoincidences && s.singleEvent == s.chats+s.botOnly && !s.reliesOnTraces(),
+			"all %d chats have only one event; use the same data.chat for all events of a chat", s.singleEvent)
 	},
-	func(p *channelStats) string {
-		return warnIf(p.users == 1 && p.chats > maxCoincidences,
-			"all %d chats have the same user; set data.user to the ID of the person who is chatting", p.chats)
+	func(s *channelStats) string {
+		return warnIf(s.users == 1 && s.chats > maxCoincidences,
+			"all %d chats have the same user; set data.user to the ID of the person who is chatting", s.chats)
 	},
-	func(p *channelStats) string {
-		return warnIf(p.accepted > 0 && p.requests == 0, "found %s but no handover requests; send handover.requested when the user "+
-			"asks for a human agent", cli.Plural(p.accepted, "accepted handover"))
+	func(s *channelStats) string {
+		return warnIf(s.accepted > 0 && s.requests == 0, "found %s but no handover requests; send handover.requested when the user "+
+			"asks for a human agent", cli.Plural(s.accepted, "accepted handover"))
 	},
-	func(p *channelStats) string {
-		return warnIf(p.reusedIDs > maxCoincidences && p.reusedIDs*4 > p.messages,
+	func(s *channelStats) string {
+		return warnIf(s.reusedIDs > maxCoincidences && s.reusedIDs*4 > s.messages,
 			"%d of %d messages reuse an earlier message ID, so they are counted as parts of the earlier message; give each message a "+
 				"unique data.message",
-			p.reusedIDs, p.messages)
+			s.reusedIDs, s.messages)
 	},
-	func(p *channelStats) string {
-		return warnIf(p.csatRatings >= minCSATRatings && p.maxScore < event.DefaultScale,
+	func(s *channelStats) string {
+		return warnIf(s.csatRatings >= minCSATRatings && s.maxScore < event.DefaultScale,
 			"none of the %d CSAT ratings is above %d; if that is your survey's highest score, set data.scale to it",
-			p.csatRatings, p.maxScore)
+			s.csatRatings, s.maxScore)
 	},
-	func(p *channelStats) string {
-		n := len(p.sources.values) // more than three sources are probably replicas of one bot
+	func(s *channelStats) string {
+		n := len(s.sources.values) // more than three sources are probably replicas of one bot
 		return warnIf(n == 2 || n == 3, "chats from %d sources (%s) are counted as one bot; if the sources are different bots, give "+
-			"each its own data.bot", n, strings.Join(slices.Sorted(maps.Keys(p.sources.values)), ", "))
+			"each its own data.bot", n, strings.Join(slices.Sorted(maps.Keys(s.sources.values)), ", "))
 	},
-	func(p *channelStats) string { return p.errors.check("data.error", "timeout") },
-	func(p *channelStats) string { return p.topics.check("data.topic", "delivery") },
-	func(p *channelStats) string {
-		return warnIf(p.segmentChanges > 0, "data.segment differs from the chat's first segment in %s, but a chat keeps its first "+
-			"segment; do not change the segment within a chat", cli.Plural(p.segmentChanges, "event"))
+	func(s *channelStats) string { return s.errors.check("data.error", "timeout") },
+	func(s *channelStats) string { return s.topics.check("data.topic", "delivery") },
+	func(s *channelStats) string {
+		return warnIf(s.segmentChanges > 0, "data.segment differs from the chat's first segment in %s, but a chat keeps its first "+
+			"segment; do not change the segment within a chat", cli.Plural(s.segmentChanges, "event"))
 	},
-	func(p *channelStats) string {
-		n := len(p.segments.values)
-		return warnIf(p.segments.looksLikeFreeText() && 10*n >= 9*p.segments.total, "data.segment has %d different values in %d chats; "+
-			"make sure that it is a customer, plan or region, and not a person or a chat", n, p.segments.total)
+	func(s *channelStats) string {
+		n := len(s.segments.values)
+		return warnIf(s.segments.looksLikeFreeText() && 10*n >= 9*s.segments.total, "data.segment has %d different values in %d chats; "+
+			"make sure that it is a customer, plan or region, and not a person or a chat", n, s.segments.total)
 	},
-	func(p *channelStats) string { return p.agents.check("data.agent.id", "parcel-tracking") },
-	func(p *channelStats) string { return p.keys.check("data.event", "order-placed") },
-	func(p *channelStats) string {
-		return warnIf(p.clamped*10 > p.events,
+	func(s *channelStats) string { return s.agents.check("data.agent.id", "parcel-tracking") },
+	func(s *channelStats) string { return s.keys.check("data.event", "order-placed") },
+	func(s *channelStats) string {
+		return warnIf(s.clamped*10 > s.events,
 			"the event time is too far from the time of storage in %d of %s; check the bot's clock and time zone%s",
-			p.clamped, cli.Plural(p.events, "event"), warnIf(p.tooOld > 0, "; %s", exporter.PastChatsAdvice))
+			s.clamped, cli.Plural(s.events, "event"), warnIf(s.tooOld > 0, "; %s", exporter.PastChatsAdvice))
 	},
-	func(p *channelStats) string {
-		return warnIf(p.minDelay >= notableDelay, "every event arrived at least %s late; check the bot's clock and time zone%s",
-			formatDuration(int64(p.minDelay)), warnIf(p.minDelay >= time.Hour, "; %s", exporter.PastChatsAdvice))
+	func(s *channelStats) string {
+		return warnIf(s.minDelay >= notableDelay, "every event arrived at least %s late; check the bot's clock and time zone%s",
+			formatDuration(int64(s.minDelay)), warnIf(s.minDelay >= time.Hour, "; %s", exporter.PastChatsAdvice))
 	},
-	func(p *channelStats) string {
-		return warnIf(p.future*10 > p.events, "event times are up to %s in the future; check the bot's clock",
-			formatDuration(int64(-p.minDelay)))
+	func(s *channelStats) string {
+		return warnIf(s.future*10 > s.events, "event times are up to %s in the future; check the bot's clock",
+			formatDuration(int64(-s.minDelay)))
 	},
-	func(p *channelStats) string {
-		return warnIf(p.timed < p.events, "no time attribute in %d of %s, so the time of storage is used instead (in a file, the "+
-			"previous event's time); set time in every event", p.events-p.timed, cli.Plural(p.events, "event"))
+	func(s *channelStats) string {
+		return warnIf(s.timed < s.events, "no time attribute in %d of %s, so the time of storage is used instead (in a file, the "+
+			"previous event's time); set time in every event", s.events-s.timed, cli.Plural(s.events, "event"))
 	},
-	func(p *channelStats) string {
-		return warnIf(p.duplicates > maxCoincidences && p.duplicates*10 > p.events,
-			"%d of %d events were ignored as duplicates; give each event a unique id", p.duplicates, p.duplicates+p.events)
+	func(s *channelStats) string {
+		return warnIf(s.duplicates > maxCoincidences && s.duplicates*10 > s.events,
+			"%d of %d events were ignored as duplicates; give each event a unique id", s.duplicates, s.duplicates+s.events)
 	},
-	func(p *channelStats) string {
-		return warnIf(p.events == 0 && p.ignored > 0, "all events were ignored because data.env is test; omit data.env in production")
+	func(s *channelStats) string {
+		return warnIf(s.events == 0 && s.ignored > 0, "all events were ignored because data.env is test; omit data.env in production")
 	},
 }
 
@@ -269,22 +269,22 @@ func warnIf(condition bool, format string, args ...any) string {
 
 // Summary returns one line per bot and channel with its chat outcomes, and one line per likely
 // mistake. It counts only closed chats, so call End first.
-func (t *Explainer) Summary() (counts, mistakes []string) {
+func (ex *Explainer) Summary() (counts, mistakes []string) {
 	applicable := checks
-	if t.table {
+	if ex.table {
 		applicable = tableChecks
 	}
-	for _, p := range t.allStats {
-		name := p.bot + " " + p.channel
-		text := name + ": " + cli.Plural(p.chats, "user-started chat")
-		for o, n := range p.outcomes {
+	for _, s := range ex.allStats {
+		name := s.bot + " " + s.channel
+		text := name + ": " + cli.Plural(s.chats, "user-started chat")
+		for o, n := range s.outcomes {
 			if n > 0 {
 				text += fmt.Sprintf(", %d %s", n, session.Outcome(o))
 			}
 		}
 		counts = append(counts, text)
 		for _, check := range applicable {
-			if d := check(p); d != "" {
+			if d := check(s); d != "" {
 				mistakes = append(mistakes, name+": "+d)
 			}
 		}
