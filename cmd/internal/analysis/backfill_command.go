@@ -164,7 +164,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	set.Restrict(b.bot, b.channel)
 	recorder, counting := backfill.Record(ctx, set, b.timeRange, align, dir)
 	defer recorder.Close()
-	end, err := b.readEvents(counting, set)
+	read, err := b.readEvents(counting, set, readOptions{})
 	if err != nil {
 		return err
 	}
@@ -175,11 +175,11 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	if bots, _ := set.Bots(); len(bots) == 0 && b.bot+b.channel != "" {
 		return errNoMatch
 	}
-	b.end = end
-	if end.IsZero() {
+	b.end = read.until
+	if b.end.IsZero() {
 		b.end = time.Unix(0, set.Clock())
 	}
-	h, err := recorder.History(end)
+	h, err := recorder.History(read.until)
 	if err != nil {
 		return err
 	}
@@ -190,9 +190,8 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 		return err
 	}
 	if h.Samples == 0 {
-		stored := b.storedRange(set, time.UTC)
 		b.log.Warn("no samples to write: there is no data between --from and --to, or Prometheus already has it",
-			"first_event", stored.From, "last_event", stored.To)
+			"first_event", read.stored.From.UTC(), "last_event", read.stored.To.UTC())
 	}
 	if b.dryRun {
 		_, err = fmt.Fprintf(b.std.Out, "%d samples of %d series at %d steps, %d bytes\n", h.Samples, h.Series, h.Steps, size.Load())
@@ -208,8 +207,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 // take a day. Prometheus may have scraped that time already, so an event file continues only if the user asks for it. A chat log
 // always continues, because most of its chats get their outcome only from a timeout.
 func (b *backfiller) continuesAfterLastEvent() bool {
-	isChatLog := b.file != nil && b.file.Log != nil
-	return isChatLog || b.hasEndFlag
+	return b.isChatLog() || b.hasEndFlag
 }
 
 // prepareWrite logs how much will be written, and fails if the disk that holds dir has too little

@@ -47,11 +47,13 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		if os.Getenv("GOGC") == "" {
 			debug.SetGCPercent(50) // All rows stay in memory, and the default GOGC would double their footprint.
 		}
-		if _, err := in.readAndWarn(ctx, set); err != nil {
+		read, err := in.readEvents(ctx, set, readOptions{})
+		if err != nil {
 			return 1, err
 		}
+		in.closeLastChats(set)
+		in.warnAboutLegacySettings(set)
 		rows.Finish()
-		stored := in.storedRange(set, in.cfg.KPIs.Session.Location)
 		if err := checkFilterMatched(rows.Reader, set); err != nil {
 			return 1, err
 		}
@@ -65,7 +67,7 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			return err
 		})
 		if err == nil && written.Rows == 0 {
-			fmt.Fprintf(std.Err, "No chats started in the selected period. The available events are %s.\n", stored)
+			fmt.Fprintf(std.Err, "No chats started in the selected period. The available events are %s.\n", read.stored)
 		}
 		if err == nil && written.NotStarted > 0 {
 			fmt.Fprintf(std.Err, "Rows without an initiator, which the KPIs do not count as chats because the user never took part: %d of %d\n",

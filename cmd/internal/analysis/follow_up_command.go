@@ -21,9 +21,10 @@ type followUp struct {
 
 // newFollowUp returns the builder for commands that read the input. The commands name credential
 // files, but never contain a credential.
-func (f *inputFlags) newFollowUp(in *eventInput) followUp {
+func (f *inputFlags) newFollowUp(in *eventInput, read readResult) followUp {
 	next := followUp{program: cli.SuggestedProgram(), flags: slices.Concat(f.SuggestedFlags(), f.settings.SuggestedFlags(in.cfg))}
-	next.segment, next.check = f.Segment, in.checkAllCommand()
+	next.segment = f.Segment
+	next.check = in.checkAllCommand(read.streamSize)
 	if in.file == nil {
 		source, _ := f.broker.SourceOptions() // newInput has reported the error
 		next.flags = append(next.flags, cli.ConnectionFlags(cli.WithAbsolutePaths(in.nats), source)...)

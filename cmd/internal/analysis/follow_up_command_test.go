@@ -47,7 +47,7 @@ func TestFollowUpCommandKeepsTheInputAndTheSettings(t *testing.T) {
 			in, err := flags.newInput(cli.Stdio{Err: io.Discard}, "test")
 			require.NoError(t, err)
 			want := cli.SuggestedProgram() + " verdict --bot=shop" + strings.ReplaceAll(c.want, "DIR", dir)
-			next := flags.newFollowUp(&in)
+			next := flags.newFollowUp(&in, readResult{})
 			require.Equal(t, want, next.command("shop", "verdict"))
 			require.NotContains(t, next.check, "partition", "the check command has no such flags")
 			require.Equal(t, in.file == nil, slices.Contains(strings.Fields(next.check), "--nats"), next.check)

@@ -24,9 +24,9 @@ func (f *inputFlags) checkCommand(in *eventInput) string {
 
 // checkAllCommand returns in.check with a --last that reaches the oldest message, even after the
 // stream has doubled in size.
-func (in *eventInput) checkAllCommand() string {
+func (in *eventInput) checkAllCommand(streamSize uint64) string {
 	last := uint64(checkedByDefault)
-	for last < 2*in.streamSize {
+	for last < 2*streamSize {
 		last *= 10
 	}
 	if last == checkedByDefault {
@@ -36,9 +36,9 @@ func (in *eventInput) checkAllCommand() string {
 }
 
 // rejectionHint tells the user how to find out why events were rejected.
-func (in *eventInput) rejectionHint() string {
+func (in *eventInput) rejectionHint(streamSize uint64) string {
 	if in.check == "" {
 		return "to see why, open the exporter's status page"
 	}
-	return `to see why, run "` + in.checkAllCommand() + `"`
+	return `to see why, run "` + in.checkAllCommand(streamSize) + `"`
 }

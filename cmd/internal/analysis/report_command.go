@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"log/slog"
 	"slices"
 	"strings"
 	"time"
@@ -82,6 +81,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		format := flags.Format(in.log.WarnConfig)
 		// CSV and JSON have the breakdowns, as the downloads of /report do, but not again for each day.
 		o.Detailed = format != "table" && !slices.ContainsFunc(o.By, report.IsStep)
+		events := in.reportSource(readOptions{})
 		makeReport := func(o report.Options) (*report.Report, error) {
 			if format == "html" {
 				o = o.Charted()
@@ -92,7 +92,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			if stored := in.historySource(ctx, flags.settings.StoragePath(), o.Period); stored != nil {
 				return report.Make(ctx, stored, o)
 			}
-			return report.Make(ctx, in.reportSource(), o)
+			return report.Make(ctx, events, o)
 		}
 		return 0, cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
 			r, err := makeReport(o)
@@ -137,7 +137,7 @@ func periodOfNewInstallation(err error) (report.Period, bool) {
 // days of its first and its last message.
 func (in *eventInput) reportPeriod(from, to string) (report.Period, error) {
 	zone := in.cfg.KPIs.Session.Location
-	if in.file == nil || in.file.Log == nil {
+	if !in.isChatLog() {
 		return report.ParsePeriod(from, to, time.Now(), zone)
 	}
 	first := in.file.Log.Summary.First.In(zone)
@@ -152,26 +152,29 @@ func (in *eventInput) reportPeriod(from, to string) (report.Period, error) {
 }
 
 // reportSource returns the events as a source for a report. A file must be open.
-func (in *eventInput) reportSource() *report.Events {
+func (in *eventInput) reportSource(o readOptions) *report.Events {
+	reader := in
+	var last readResult
 	source := &report.Events{
 		Config: in.cfg.KPIs,
 		Run: func(ctx context.Context, set *collectors.Set) (time.Time, error) {
-			// The report may read the events twice. Silence the log after the first pass, so that its
-			// warnings are not repeated.
-			defer func() { in.log.Logger = slog.New(slog.DiscardHandler) }()
-			end, err := in.readEvents(ctx, set)
+			read, err := reader.readEvents(ctx, set, o)
 			if err == nil {
-				in.warnAboutLegacySettings(set)
+				reader.warnAboutLegacySettings(set)
 			}
-			return end, err
+			last = read
+			reader = in.withoutLog() // The report may read the events again, which must not repeat the warnings.
+			return read.until, err
 		},
-		Notes: func() (about, warnings []string) { return nil, in.warnings },
+		Notes: func() (about, warnings []string) { return nil, last.warnings },
 	}
 	if in.file == nil {
-		source.Expired = func() bool { return in.expired }
+		source.Expired = func() bool { return last.expired }
 		return source
 	}
-	source.FromFile, source.SinglePass, source.Finish = true, !in.file.Repeatable(), in.closeLastChats
+	source.FromFile = true
+	source.SinglePass = !in.file.Repeatable()
+	source.Finish = in.closeLastChats
 	if in.file.Log != nil {
 		s := &in.file.Log.Summary
 		source.ChatLog = in.describeChatLog()

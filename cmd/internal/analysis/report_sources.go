@@ -3,7 +3,6 @@ package analysis
 import (
 	"context"
 	"fmt"
-	"log/slog"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
@@ -60,14 +59,14 @@ func (f *PrometheusFlags) CheckSelector() error {
 // StreamSource returns the source that the report command uses for a stream, for use in another command.
 // The source opens its own connection and consumer each time it is read, and it logs nothing.
 func StreamSource(cfg config.Config, nats jetstream.Config, source jetstream.Options, o count.StreamOptions) *report.Events {
-	in := &eventInput{cfg: cfg, log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}, nats: nats, source: source, streamOptions: o}
-	return in.reportSource()
+	in := &eventInput{cfg: cfg, nats: nats, source: source}
+	return in.withoutLog().reportSource(readOptions{StreamOptions: o})
 }
 
 // StreamExtent describes a stream without reading its messages.
 func StreamExtent(ctx context.Context, nats jetstream.Config, options jetstream.Options) (stream.Extent, error) {
-	in := &eventInput{log: cli.Logger{Logger: slog.New(slog.DiscardHandler)}, nats: nats, source: options}
-	source, disconnect, err := in.connect(ctx)
+	in := &eventInput{nats: nats, source: options}
+	source, disconnect, err := in.withoutLog().connect(ctx)
 	if err != nil {
 		return stream.Extent{}, err
 	}

@@ -14,7 +14,7 @@ import (
 
 // describeChatLog returns what was recognized in the open chat log, or nil if the input is not a chat log.
 func (in *eventInput) describeChatLog() *report.ChatLog {
-	if in.file == nil || in.file.Log == nil {
+	if !in.isChatLog() {
 		return nil
 	}
 	s := &in.file.Log.Summary

@@ -73,7 +73,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, fmt.Errorf("invalid --wait-timeout=%s: expected a positive duration, such as 4h", gate.timeout)
 		}
 		gate.progress = std.Err
-		result, err := gate.decide(ctx, &in, o)
+		result, read, err := gate.decide(ctx, &in, o)
 		if err != nil {
 			return 1, err
 		}
@@ -82,7 +82,7 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 				printParagraph(std.Err, adjustmentNotes(result))
 				return json.NewEncoder(w).Encode(result)
 			}
-			return printVerdict(w, result, flags.Bot, flags.newFollowUp(&in))
+			return printVerdict(w, result, flags.Bot, flags.newFollowUp(&in, read))
 		})
 	}
 }

@@ -56,22 +56,27 @@ func addGateFlags(cmd *kingpin.CmdClause) *gate {
 // judgeFunc reads the events and judges the release once.
 type judgeFunc func(context.Context) (*verdict.Result, error)
 
-// decide returns the final result for the release that o selects.
-func (g *gate) decide(ctx context.Context, in *eventInput, o verdictOptions) (*verdict.Result, error) {
-	judge := func(ctx context.Context) (*verdict.Result, error) { return in.judgeRelease(ctx, o) }
+// decide returns the final result for the release that o selects, and describes the last read.
+func (g *gate) decide(ctx context.Context, in *eventInput, o verdictOptions) (*verdict.Result, readResult, error) {
 	if g.tooFew != tooFewWait {
-		return judge(ctx)
+		return in.judgeRelease(ctx, o)
 	}
 	if in.file != nil {
 		fmt.Fprintln(g.progress, "Checking only once, because --too-few=wait needs the NATS stream, and the input is a file.")
-		return judge(ctx)
+		return in.judgeRelease(ctx, o)
 	}
 	deadline := g.now().Add(g.timeout)
 	// Once the chats of the period have finished, further events cannot change the result.
 	if finished := o.to.Add(verdict.QuietTime + time.Minute); !o.to.IsZero() && finished.Before(deadline) {
 		deadline = finished
 	}
-	return g.wait(ctx, deadline, judge)
+	var last readResult
+	result, err := g.wait(ctx, deadline, func(ctx context.Context) (*verdict.Result, error) {
+		result, read, err := in.judgeRelease(ctx, o)
+		last = read
+		return result, err
+	})
+	return result, last, err
 }
 
 // wait calls judge until more chats cannot help or the deadline has passed, and returns the last

@@ -173,7 +173,7 @@ func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {
 	}
 	p, err := flags.newInput(cli.Stdio{Err: io.Discard}, "test")
 	require.NoError(t, err)
-	r, err := g.decide(t.Context(), &p, verdictOptions{old: "/v1", new: "/v2", bot: "shop"})
+	r, _, err := g.decide(t.Context(), &p, verdictOptions{old: "/v1", new: "/v2", bot: "shop"})
 	require.NoError(t, err, progress.String())
 	require.Equal(t, exitWorse, g.exitCode(r))
 	require.Equal(t, 510, r.New)

@@ -52,20 +52,20 @@ func (p *percentage) Set(text string) error {
 
 const maxPercentage = 1_000_000
 
-// readAndJudge is judgeRelease for the events that in.ranges selects.
-func (in *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verdict.Result, error) {
-	zone := in.cfg.KPIs.Session.Location
+// readAndJudge is judgeRelease for the events that part selects.
+func (in *eventInput) readAndJudge(ctx context.Context, o verdictOptions, part readOptions) (*verdict.Result, readResult, error) {
 	collector, set := verdict.NewCollector(in.cfg.KPIs, o.old, o.new)
 	set.FactsOnly()
 	collector.Bot = o.bot
 	collector.Channel = o.channel
 	collector.Segment = o.segment
-	if _, err := in.readEvents(ctx, set); err != nil {
-		return nil, err
+	read, err := in.readEvents(ctx, set, part)
+	if err != nil {
+		return nil, read, err
 	}
 	// An export can end in the middle of chats, which then look abandoned. The baseline has no such chats, so they stay open and
 	// are left out, unless the whole file is too short for that.
-	stored := in.storedRange(set, zone)
+	stored := read.stored
 	end := time.Unix(0, set.Clock()).Add(-verdict.QuietTime)
 	if in.file != nil && stored.Length() <= 2*verdict.QuietTime {
 		in.closeLastChats(set)
@@ -77,7 +77,7 @@ func (in *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verd
 	}
 	collector.Finish()
 	if err := checkFilterMatched(collector.Reader, set); err != nil {
-		return nil, err
+		return nil, read, err
 	}
 	if !o.to.IsZero() && o.to.Before(end) {
 		end = o.to
@@ -85,10 +85,10 @@ func (in *eventInput) readAndJudge(ctx context.Context, o verdictOptions) (*verd
 	}
 	r, err := collector.Judge(o.from, end, o.tolerances)
 	if err != nil {
-		return nil, err
+		return nil, read, err
 	}
 	if r.Since.After(stored.To) {
 		fmt.Fprintf(in.std.Err, "There are no events after the release. The available events are %s.\n", stored)
 	}
-	return r, in.hideDictatedKPIs(r)
+	return r, read, in.hideDictatedKPIs(r)
 }

@@ -26,40 +26,40 @@ const (
 
 // judgeRelease reads the events and compares a release with its baseline. It can be called
 // repeatedly. If the release has no chats at all, the error wraps verdict.ErrNoChats.
-func (in *eventInput) judgeRelease(ctx context.Context, o verdictOptions) (*verdict.Result, error) {
-	found, err := in.limitToRelease(ctx, o)
+func (in *eventInput) judgeRelease(ctx context.Context, o verdictOptions) (*verdict.Result, readResult, error) {
+	part, found, err := in.locateRelease(ctx, o)
 	if err != nil {
-		return nil, err
+		return nil, readResult{}, err
 	}
-	r, err := in.readAndJudge(ctx, o)
+	r, read, err := in.readAndJudge(ctx, o, part)
 	// A bot with little traffic may have all of its earlier chats outside the ranges, so that it seems
 	// to have no history. An error is therefore confirmed with the whole stream.
 	if err != nil && found && !errors.Is(err, verdict.ErrNoChats) && ctx.Err() == nil {
-		in.ranges = nil
-		return in.readAndJudge(ctx, o)
+		return in.readAndJudge(ctx, o, readOptions{extent: part.extent})
 	}
-	return r, err
+	return r, read, err
 }
 
-// limitToRelease restricts the next read of a large stream to the time since the release and its
+// locateRelease returns options that restrict the read of a large stream to the time since the release and its
 // baseline. It reports whether the stream is large and the time of the release is known.
-func (in *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (found bool, err error) {
-	in.ranges = nil
-	source, disconnect := in.openLargeStream(ctx, in.budget)
+func (in *eventInput) locateRelease(ctx context.Context, o verdictOptions) (part readOptions, found bool, err error) {
+	source, extent, disconnect := in.openLargeStream(ctx, in.budget)
+	part.extent = extent
 	if source == nil {
-		return false, nil
+		return part, false, nil
 	}
 	defer disconnect()
 	since := o.from
-	end := in.largeStream.To.Add(-verdict.QuietTime)
-	searchEnd := in.largeStream.To.Add(time.Nanosecond)
+	end := extent.To.Add(-verdict.QuietTime)
+	searchEnd := extent.To.Add(time.Nanosecond)
 	if !o.to.IsZero() && o.to.Before(end) {
 		end = o.to
 		searchEnd = o.to.Add(time.Nanosecond)
 	}
 	if since.IsZero() {
-		if since, err = in.findRelease(ctx, source, o, searchEnd); err != nil {
-			return false, err
+		since, err = in.findRelease(ctx, source, o, timetext.TimeRange{From: extent.From, To: searchEnd})
+		if err != nil {
+			return part, false, err
 		}
 	}
 	found = !since.IsZero()
@@ -76,13 +76,13 @@ func (in *eventInput) limitToRelease(ctx context.Context, o verdictOptions) (fou
 			needed = append(needed, lookback.DaysEarlier(span, days))
 		}
 	}
-	in.ranges = lookback.Pad(needed, verdictMargin, verdictMargin, in.largeStream.To)
-	return found, nil
+	part.Ranges = lookback.Pad(needed, verdictMargin, verdictMargin, extent.To)
+	return part, found, nil
 }
 
-// findRelease returns the time of the latest custom event "release" before end or, if o names a new
+// findRelease returns the time of the latest custom event "release" in span or, if o names a new
 // version, of that version's first event. It returns the zero time if there is no such event.
-func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o verdictOptions, end time.Time) (time.Time, error) {
+func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o verdictOptions, span timetext.TimeRange) (time.Time, error) {
 	var quiet time.Duration
 	if o.new != "" {
 		quiet = verdictHistory
@@ -96,7 +96,7 @@ func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o v
 			}
 			switch at := time.Unix(0, f.At); {
 			case o.new == "":
-				if f.Kind == event.Custom && f.Key == "release" && at.Before(end) {
+				if f.Kind == event.Custom && f.Key == "release" && at.Before(span.To) {
 					found = at
 				}
 			case (f.Version == o.new || f.Source == o.new) && f.Session != 0 && (o.channel == "" || f.Channel == o.channel):
@@ -108,5 +108,5 @@ func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o v
 		_, err = count.Stream(ctx, in.cfg, set, source, in.log.Logger, count.StreamOptions{Ranges: []timetext.TimeRange{r}})
 		return found, err
 	}
-	return lookback.Search(ctx, timetext.TimeRange{From: in.largeStream.From, To: end}, quiet, scan)
+	return lookback.Search(ctx, span, quiet, scan)
 }

@@ -32,16 +32,18 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			in := inputWithBudget(t, 1000, nats...)
-			got, err := in.judgeRelease(t.Context(), c.verdictOptions)
+			got, _, err := in.judgeRelease(t.Context(), c.verdictOptions)
 			require.NoError(t, err)
 			require.WithinDuration(t, c.since, got.Since, 30*time.Minute)
-			require.NotEmpty(t, in.ranges)
-			for _, r := range in.ranges {
+			part, _, err := in.locateRelease(t.Context(), c.verdictOptions)
+			require.NoError(t, err)
+			require.NotEmpty(t, part.Ranges)
+			for _, r := range part.Ranges {
 				require.False(t, r.From.Before(ago(65)) && (r.To.IsZero() || r.To.After(ago(65))), "the range %s has hours that are not needed", r)
 			}
-			require.Equal(t, c.to.IsZero(), in.ranges[len(in.ranges)-1].To.IsZero(), "reading must stop after --to")
+			require.Equal(t, c.to.IsZero(), part.Ranges[len(part.Ranges)-1].To.IsZero(), "reading must stop after --to")
 
-			want, err := inputWithBudget(t, defaultBudget, nats...).judgeRelease(t.Context(), c.verdictOptions)
+			want, _, err := inputWithBudget(t, defaultBudget, nats...).judgeRelease(t.Context(), c.verdictOptions)
 			require.NoError(t, err)
 			require.Positive(t, want.Old)
 			require.Equal(t, []any{want.Since, want.Verdict, want.Old, want.New, want.BaselineDays},
@@ -50,9 +52,9 @@ func TestVerdictIsTheSameFromPartsOfALargeStream(t *testing.T) {
 	}
 
 	in := inputWithBudget(t, 1000, nats...)
-	_, err := in.judgeRelease(t.Context(), verdictOptions{old: "/old", new: "/missing"})
+	_, _, err := in.judgeRelease(t.Context(), verdictOptions{old: "/old", new: "/missing"})
 	require.ErrorIs(t, err, verdict.ErrNoChats)
-	_, err = in.judgeRelease(t.Context(), verdictOptions{to: ago(40)})
+	_, _, err = in.judgeRelease(t.Context(), verdictOptions{to: ago(40)})
 	require.ErrorContains(t, err, `there is no custom event named "release"`)
 }
 
@@ -62,7 +64,7 @@ func TestVerdictFindsTheHistoryOfABotThatWasQuietInTheComparedHours(t *testing.T
 			e.Bot = "rare"
 		}
 	})
-	r, err := inputWithBudget(t, 1000, nats...).judgeRelease(t.Context(), verdictOptions{bot: "rare", from: simulatedEnd.Add(-time.Hour)})
+	r, _, err := inputWithBudget(t, 1000, nats...).judgeRelease(t.Context(), verdictOptions{bot: "rare", from: simulatedEnd.Add(-time.Hour)})
 	require.NoError(t, err)
 	require.Equal(t, verdict.TooFewChats, r.Verdict)
 }

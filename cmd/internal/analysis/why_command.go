@@ -53,11 +53,12 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, errors.New("invalid --chat-url: expected a URL that contains {chat} as a placeholder for the chat ID")
 		}
 		scope := whyScope{span: span, bot: flags.Bot, channel: flags.Channel, segment: flags.Segment, maxEvents: *maxEvents}
-		cases, set, read, err := in.readCases(ctx, question, scope)
+		read, err := in.readCases(ctx, question, scope)
 		if err != nil {
 			return 1, err
 		}
-		stored := in.storedRange(set, in.cfg.KPIs.Session.Location)
+		cases := read.cases
+		stored := read.stored
 		if in.file != nil {
 			cases.AssumeQuietUntil(time.Now())
 		}
@@ -67,7 +68,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		if span.From.After(stored.To) || span.To.Before(stored.From) {
 			return 2, fmt.Errorf("no events in the selected period; the available events are %s", stored)
 		}
-		if err := checkFilterMatched(cases.Reader, set); err != nil {
+		if err := checkFilterMatched(cases.Reader, read.set); err != nil {
 			return 1, err
 		}
 		log := in.describeChatLog()
@@ -91,8 +92,9 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		case answer.Before.All == 0 && !answer.SideBySide:
 			return 1, errors.New("no chats before --from to compare with; choose a later time, or omit --from")
 		}
-		result := whyResult{Answer: answer, question: answer.Question, link: *link, zone: in.cfg.KPIs.Session.Location, read: read}
-		result.bot, result.next = flags.Bot, flags.newFollowUp(&in)
+		result := whyResult{Answer: answer, question: answer.Question, link: *link, zone: in.cfg.KPIs.Session.Location, read: read.coverage}
+		result.bot = flags.Bot
+		result.next = flags.newFollowUp(&in, read.readResult)
 		if !answer.Since.IsZero() {
 			result.release = cases.NearestRelease(answer.Since)
 		}

@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -33,50 +34,71 @@ func addMaxEventsFlag(cmd *kingpin.CmdClause) *uint64 {
 		"and --segment. A file is always read whole.").PlaceHolder("NUMBER").Uint64()
 }
 
-// readCases reads the events that a question needs. It returns the cases, the set that has fed them,
-// and the part of the stream that they come from.
-func (in *eventInput) readCases(ctx context.Context, q *why.Question, scope whyScope) (*why.Cases, *collectors.Set, coverage, error) {
+// casesRead is the result of readCases.
+type casesRead struct {
+	readResult
+	cases    *why.Cases
+	set      *collectors.Set // has fed the cases
+	coverage coverage
+}
+
+// readCases reads the events that a question needs.
+func (in *eventInput) readCases(ctx context.Context, q *why.Question, scope whyScope) (casesRead, error) {
 	request := lookback.Request{
 		From: scope.span.From, To: scope.span.To, IdleTimeout: q.IdleTimeout(), Zone: in.cfg.KPIs.Session.Location,
 		Budget: cmp.Or(scope.maxEvents, in.budget),
 	}
-	for final := scope.maxEvents > 0 || scope.bot+scope.channel+scope.segment == ""; ; final = true {
-		read, err := in.chooseSample(ctx, request)
-		if err != nil {
-			return nil, nil, read, err
-		}
-		cases, set := why.New(q, in.cfg.KPIs)
-		set.FactsOnly()
-		cases.Bot = scope.bot
-		cases.Channel = scope.channel
-		cases.Segment = scope.segment
-		cases.Periods = read.Periods
-		cases.Until = scope.span.To
-		in.ranges = read.Ranges
-		_, err = in.read(ctx, set)
-		cases.Finish()
-		share := float64(cases.Matched) / float64(request.Budget)
-		if err != nil || final || !read.partial || share >= rareShare {
-			return cases, set, read, err
-		}
-		// Only the matching chats are kept, so the larger budget costs time but little memory.
-		request.Budget = uint64(min(float64(read.streamMessages), float64(request.Budget)*enoughShare/share))
+	read, err := in.readSample(ctx, q, scope, request)
+	if err != nil {
+		return read, err
 	}
+	isFiltered := scope.bot+scope.channel+scope.segment != ""
+	share := float64(read.cases.Matched) / float64(request.Budget)
+	if scope.maxEvents > 0 || !isFiltered || !read.coverage.partial || share >= rareShare {
+		return read, nil
+	}
+	// Only the matching chats are kept, so the larger budget costs time but little memory.
+	request.Budget = uint64(min(float64(read.coverage.extent.Messages), float64(request.Budget)*enoughShare/share))
+	return in.readSample(ctx, q, scope, request)
+}
+
+// readSample reads as many events as the request allows.
+func (in *eventInput) readSample(ctx context.Context, q *why.Question, scope whyScope, request lookback.Request) (casesRead, error) {
+	sample, err := in.chooseSample(ctx, request)
+	if err != nil {
+		return casesRead{}, err
+	}
+	cases, set := why.New(q, in.cfg.KPIs)
+	set.FactsOnly()
+	cases.Bot = scope.bot
+	cases.Channel = scope.channel
+	cases.Segment = scope.segment
+	cases.Periods = sample.Periods
+	cases.Until = scope.span.To
+	part := readOptions{extent: sample.extent}
+	part.Ranges = sample.Ranges
+	read, err := in.readEvents(ctx, set, part)
+	if err != nil {
+		return casesRead{}, err
+	}
+	in.closeLastChats(set)
+	cases.Finish()
+	return casesRead{readResult: read, cases: cases, set: set, coverage: sample}, nil
 }
 
 // chooseSample returns the part of the stream to read, which is empty if all events are to be read.
 func (in *eventInput) chooseSample(ctx context.Context, r lookback.Request) (c coverage, err error) {
-	source, disconnect := in.openLargeStream(ctx, r.Budget)
+	source, extent, disconnect := in.openLargeStream(ctx, r.Budget)
+	c.extent = extent
 	if source == nil {
 		return c, nil
 	}
 	defer disconnect()
-	c.Sample, err = lookback.Choose(ctx, source, in.largeStream, r)
+	c.Sample, err = lookback.Choose(ctx, source, extent, r)
 	if err == nil {
-		c.streamMessages = in.largeStream.Messages
 		c.zone = r.Zone
 		c.hasFrom = !r.From.IsZero()
-		c.partial = len(c.Periods) > 1 || c.Periods[0].From.After(in.largeStream.From)
+		c.partial = len(c.Periods) > 1 || c.Periods[0].From.After(extent.From)
 	}
 	return c, err
 }
@@ -84,10 +106,10 @@ func (in *eventInput) chooseSample(ctx context.Context, r lookback.Request) (c c
 // coverage describes the part of a stream that the why command has analyzed.
 type coverage struct {
 	lookback.Sample
-	partial        bool // some events before --to were not read
-	hasFrom        bool // the user has said when the problem began
-	streamMessages uint64
-	zone           *time.Location
+	partial bool // some events before --to were not read
+	hasFrom bool // the user has said when the problem began
+	extent  stream.Extent
+	zone    *time.Location
 }
 
 // writeText says what was read and how to read more, unless everything was read. The argument since
@@ -97,7 +119,7 @@ func (c *coverage) writeText(w io.Writer, since time.Time) error {
 		return nil
 	}
 	var b strings.Builder
-	fmt.Fprintf(&b, "\nThe stream has %d events, so only these periods were analyzed:\n", c.streamMessages)
+	fmt.Fprintf(&b, "\nThe stream has %d events, so only these periods were analyzed:\n", c.extent.Messages)
 	for _, r := range c.Periods {
 		fmt.Fprintf(&b, "  %s\n", c.describe(r))
 	}

@@ -32,19 +32,20 @@ func TestPartialReadFindsTheSameCasesInItsPeriods(t *testing.T) {
 			q, err := why.Lookup(c.question)
 			require.NoError(t, err)
 			in := inputWithBudget(t, budget, append(c.flags, nats...)...)
-			part, set, read, err := in.readCases(t.Context(), q, whyScope{span: c.span})
+			read, err := in.readCases(t.Context(), q, whyScope{span: c.span})
 			require.NoError(t, err)
-			require.GreaterOrEqual(t, len(read.Periods), 4)
-			require.InDelta(t, 0.9*budget, sumCounter(set, collectors.Events), 0.15*budget, "events read")
-			require.Zero(t, sumCounter(set, collectors.ClockDoubted))
-			require.Zero(t, sumCounter(set, collectors.EventsLost))
+			require.GreaterOrEqual(t, len(read.coverage.Periods), 4)
+			require.InDelta(t, 0.9*budget, sumCounter(read.set, collectors.Events), 0.15*budget, "events read")
+			require.Zero(t, sumCounter(read.set, collectors.ClockDoubted))
+			require.Zero(t, sumCounter(read.set, collectors.EventsLost))
 
 			whole, wholeSet := why.New(q, in.cfg.KPIs)
-			whole.Periods, whole.Until, in.ranges = read.Periods, c.span.To, nil
-			_, err = in.read(t.Context(), wholeSet)
+			whole.Periods = read.coverage.Periods
+			whole.Until = c.span.To
+			_, err = in.readEvents(t.Context(), wholeSet, readOptions{})
 			require.NoError(t, err)
-			from := read.Periods[len(read.Periods)-1].From
-			got, want := part.Explain(from, simulatedEnd), whole.Explain(from, simulatedEnd)
+			from := read.coverage.Periods[len(read.coverage.Periods)-1].From
+			got, want := read.cases.Explain(from, simulatedEnd), whole.Explain(from, simulatedEnd)
 			require.Positive(t, want.Before.Bad)
 			require.Equal(t, want.Now, got.Now)
 			require.Equal(t, want.Before, got.Before)
@@ -94,9 +95,9 @@ func TestWhyReadsMoreForABotWithLittleTraffic(t *testing.T) {
 	require.NoError(t, err)
 	const budget = 8000
 	eventsRead := func(scope whyScope) float64 {
-		_, set, _, err := inputWithBudget(t, budget, nats...).readCases(t.Context(), q, scope)
+		read, err := inputWithBudget(t, budget, nats...).readCases(t.Context(), q, scope)
 		require.NoError(t, err)
-		return sumCounter(set, collectors.Events)
+		return sumCounter(read.set, collectors.Events)
 	}
 	require.LessOrEqual(t, eventsRead(whyScope{bot: "large"}), float64(budget))
 	require.Greater(t, eventsRead(whyScope{bot: "tiny"}), 3.0*budget)

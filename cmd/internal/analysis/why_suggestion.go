@@ -41,5 +41,5 @@ func (f *inputFlags) suggestWhy(in *eventInput) report.WhyCommand {
 	isScope := func(flag string) bool {
 		return strings.HasPrefix(flag, "--to=") || strings.HasPrefix(flag, "--channel=")
 	}
-	return SuggestWhy(slices.DeleteFunc(f.newFollowUp(in).flags, isScope))
+	return SuggestWhy(slices.DeleteFunc(f.newFollowUp(in, readResult{}).flags, isScope))
 }
