@@ -46,7 +46,8 @@ func (f followUp) command(bot string, args ...string) string {
 	if bot != "" && isSafeToPaste(bot) {
 		words = append(words, "--bot="+cli.ShellQuote(bot))
 	}
-	if f.segment != "" && (args[0] == "why" || args[0] == "verdict") {
+	acceptsSegment := args[0] == "why" || args[0] == "verdict"
+	if acceptsSegment && f.segment != "" {
 		words = append(words, "--segment="+cli.ShellQuote(f.segment))
 	}
 	return strings.Join(append(words, f.flags...), " ")

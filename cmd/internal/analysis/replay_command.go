@@ -103,7 +103,8 @@ type periodFilter struct {
 
 func (f periodFilter) Apply(stored int64, e *event.Event, reject *event.Reject) collectors.Disposition {
 	at := time.Unix(0, stored)
-	if !f.span.From.IsZero() && at.Before(f.span.From) || !f.span.To.IsZero() && !at.Before(f.span.To) {
+	isTooLate := !f.span.To.IsZero() && !at.Before(f.span.To)
+	if at.Before(f.span.From) || isTooLate {
 		return collectors.Ignored
 	}
 	return f.set.Apply(stored, e, reject)

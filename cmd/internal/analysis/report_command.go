@@ -49,7 +49,8 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		defer in.close()
 		var source report.Source
 		if prometheus.URL != "" {
-			if source, err = prometheus.Source(); err != nil {
+			source, err = prometheus.Source()
+			if err != nil {
 				return 2, err
 			}
 			if in.file != nil {
@@ -58,10 +59,12 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		session := &in.cfg.KPIs.Session
 		o := report.Options{Windows: session.Windows, RecontactWindow: session.RecontactWindow, Bot: flags.Bot, Channel: flags.Channel}
-		if o.Value, err = report.ParseValue(*chatValue); err != nil {
+		o.Value, err = report.ParseValue(*chatValue)
+		if err != nil {
 			return 2, fmt.Errorf("invalid --chat-value: %w", err)
 		}
-		if o.By, err = parseGroupings(*by); err != nil {
+		o.By, err = parseGroupings(*by)
+		if err != nil {
 			return 2, err
 		}
 		if _, err := parseTimeRange(flags.From, "to", flags.To, in.cfg.KPIs.Session.Location); err != nil {
@@ -72,7 +75,8 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 				return 1, err
 			}
 		}
-		if o.Period, err = in.reportPeriod(flags.From, flags.To); err != nil {
+		o.Period, err = in.reportPeriod(flags.From, flags.To)
+		if err != nil {
 			return 2, err
 		}
 		if o.Period.From.Year() < 1970 {
@@ -108,8 +112,9 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 				return err
 			}
 			r.Why = flags.suggestWhy(&in)
+			lacksNotes := format == "csv" || format == "json"
 			for _, note := range append(r.LayoutNotes(), r.ShortenedPeriodNote(), r.HistoryNote(), r.MissingWindowNote()) {
-				if note != "" && (format == "csv" || format == "json") {
+				if note != "" && lacksNotes {
 					fmt.Fprintln(std.Err, "bot-exporter:", note)
 				}
 			}

@@ -102,8 +102,11 @@ func (in *eventInput) historySource(ctx context.Context, storagePath string, per
 	if err != nil && isEnough { // an exporter with an embedded server has stopped
 		return source
 	}
+	if err != nil || !extent.Created.Equal(stored.Checkpoint.Created) {
+		return nil
+	}
 	// The newest checkpoint lacks the last seconds, so only expired events are a reason to use it for a period that ends now.
-	if err == nil && extent.Created.Equal(stored.Checkpoint.Created) && (isEnough || source.HasDataBefore(extent.From, period)) {
+	if isEnough || source.HasDataBefore(extent.From, period) {
 		return source
 	}
 	return nil

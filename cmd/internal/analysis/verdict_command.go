@@ -66,7 +66,8 @@ func VerdictCommand(app *kingpin.Application) (string, cli.Command) {
 		o.channel = flags.Channel
 		o.segment = flags.Segment
 		format := flags.Format(in.log.WarnConfig)
-		if (o.old == "") != (o.new == "") || o.old != "" && o.old == o.new {
+		namesTwoReleases := o.old != "" && o.new != "" && o.old != o.new
+		if o.old+o.new != "" && !namesTwoReleases {
 			return 2, errors.New("--old and --new must be used together and must have different values")
 		}
 		if gate.timeout <= 0 {

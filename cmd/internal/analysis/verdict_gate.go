@@ -89,6 +89,7 @@ func (g *gate) wait(ctx context.Context, deadline time.Time, judge judgeFunc) (*
 		r, err := judge(ctx)
 		var status string
 		pause := next
+		mayBeOutage := everRead || g.now().Sub(start) < firstReadTimeout
 		switch {
 		case ctx.Err() != nil:
 			return nil, stoppedWaiting(ctx)
@@ -100,7 +101,7 @@ func (g *gate) wait(ctx context.Context, deadline time.Time, judge judgeFunc) (*
 			status = fmt.Sprintf("There is nothing to compare yet (%v)", err)
 			everRead = true
 			next = min(2*next, longest)
-		case jetstream.IsUnavailable(err) && (everRead || g.now().Sub(start) < firstReadTimeout):
+		case jetstream.IsUnavailable(err) && mayBeOutage:
 			status = fmt.Sprintf("Failed to read the stream (%v)", err)
 			pause = min(outagePause, longest)
 		default:

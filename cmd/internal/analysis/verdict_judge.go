@@ -3,7 +3,6 @@ package analysis
 import (
 	"context"
 	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -43,7 +42,9 @@ func (p *percentage) String() string { return strconv.FormatFloat(100*float64(*p
 func (p *percentage) Set(text string) error {
 	number, hasSign := strings.CutSuffix(text, "%")
 	v, err := strconv.ParseFloat(number, 64)
-	if err != nil || !hasSign && v != 0 || v < 0 || math.IsNaN(v) || v > maxPercentage {
+	isAmbiguous := !hasSign && v != 0
+	isInRange := v >= 0 && v <= maxPercentage // false for NaN
+	if err != nil || isAmbiguous || !isInRange {
 		return fmt.Errorf("invalid tolerance %q; use a percentage from 0%% to %d%%, such as 25%%", text, maxPercentage)
 	}
 	*p = percentage(v / 100)

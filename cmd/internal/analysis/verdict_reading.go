@@ -80,6 +80,13 @@ func (in *eventInput) locateRelease(ctx context.Context, o verdictOptions) (part
 	return part, found, nil
 }
 
+// isChatOfNewRelease reports whether the new release sent an event in a chat on the selected channel.
+func (o *verdictOptions) isChatOfNewRelease(f *session.Fact) bool {
+	isNew := f.Version == o.new || f.Source == o.new
+	isOnChannel := o.channel == "" || f.Channel == o.channel
+	return isNew && isOnChannel && f.Session != 0
+}
+
 // findRelease returns the time of the latest custom event "release" in span or, if o names a new
 // version, of that version's first event. It returns the zero time if there is no such event.
 func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o verdictOptions, span timetext.TimeRange) (time.Time, error) {
@@ -91,7 +98,8 @@ func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o v
 		set := collectors.New(in.cfg.KPIs)
 		set.FactsOnly()
 		set.OnFact(func(f *session.Fact) {
-			if f.Kind == event.None || o.bot != "" && f.Bot != o.bot {
+			isOtherBot := o.bot != "" && f.Bot != o.bot
+			if f.Kind == event.None || isOtherBot {
 				return
 			}
 			switch at := time.Unix(0, f.At); {
@@ -99,7 +107,7 @@ func (in *eventInput) findRelease(ctx context.Context, source stream.Seeker, o v
 				if f.Kind == event.Custom && f.Key == "release" && at.Before(span.To) {
 					found = at
 				}
-			case (f.Version == o.new || f.Source == o.new) && f.Session != 0 && (o.channel == "" || f.Channel == o.channel):
+			case o.isChatOfNewRelease(f):
 				if found.IsZero() || at.Before(found) {
 					found = at
 				}

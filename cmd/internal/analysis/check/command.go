@@ -159,7 +159,8 @@ func (c *checker) run(w io.Writer, format string, check func() error) error {
 		err := check()
 		return errors.Join(err, c.json.write(w, c.summaryJSON(err)))
 	}
-	c.out, c.abbreviate = w, cli.IsTerminal(w)
+	c.out = w
+	c.abbreviate = cli.IsTerminal(w)
 	if err := check(); err != nil {
 		return err
 	}
@@ -184,7 +185,8 @@ func (c *checker) countHint(where position, hint lint.Finding) {
 
 // checkEvents checks the events of a file in the order in which they appear.
 func (c *checker) checkEvents(in io.Reader) error {
-	line, onLine := 0, 0
+	var line, onLine int
+	numbersEvents := c.explainEach || c.json != nil
 	return eventfile.Read(in, func(m eventfile.Message) error {
 		if m.Line != line {
 			line = m.Line
@@ -192,7 +194,7 @@ func (c *checker) checkEvents(in io.Reader) error {
 		}
 		where := position{Line: m.Line}
 		onLine++
-		if onLine > 1 && (c.explainEach || c.json != nil) { // A JSON array can have all its events on one line.
+		if onLine > 1 && numbersEvents { // A JSON array can have all its events on one line.
 			where.OnLine = onLine
 		}
 		c.checkMessage(where, m)
@@ -216,7 +218,8 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 		if !c.explainEach || c.json != nil {
 			where.Subject = m.Subject
 		}
-		switch e, valid := c.checkMessage(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data}); {
+		e, valid := c.checkMessage(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data})
+		switch {
 		case !valid:
 		case e.IsTick():
 			summaries.AddMessage(m.Header, m.Time)
@@ -236,7 +239,10 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 	if valid {
 		c.plainTextErr = nil
 	}
-	if valid && !c.filter.matches(&e, m.Stored) || !valid && !c.filter.mayMatch(m) {
+	if valid && !c.filter.matches(&e, m.Stored) {
+		return e, valid
+	}
+	if !valid && !c.filter.mayMatch(m) {
 		return e, valid
 	}
 	if len(findings) > 0 || !e.IsTick() {
@@ -255,7 +261,9 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 	if c.seen != nil && reject == nil {
 		c.seen.Add(&e)
 		c.seen.AddExplicitDefaults(&e, m.Payload)
-		c.directEvents = c.directEvents || !e.IsTick() && !strings.HasPrefix(e.Source, exporter.TraceSourcePrefix)
+		if !e.IsTick() && !strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) {
+			c.directEvents = true
+		}
 	}
 	stored := c.clock.Stored(m, &e, reject)
 	if reject == nil {
@@ -271,7 +279,8 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 // report prints the findings about an event and, with --explain, its effect.
 func (c *checker) report(where position, stored int64, e *event.Event, reject *event.Reject, findings []lint.Finding) {
 	if c.explainer != nil {
-		if lines := c.explainer.Explain(stored, e, reject); c.explainEach {
+		lines := c.explainer.Explain(stored, e, reject)
+		if c.explainEach {
 			findings = c.printExplanation(where, lines, findings)
 		}
 	}

@@ -76,8 +76,12 @@ func (f *eventFilter) admit(excluded bool) bool {
 }
 
 func (f *eventFilter) isOutsideSpan(unixNano int64) bool {
+	if unixNano == 0 {
+		return false
+	}
 	at := time.Unix(0, unixNano)
-	return unixNano != 0 && (at.Before(f.span.From) || !f.span.To.IsZero() && !at.Before(f.span.To))
+	isTooLate := !f.span.To.IsZero() && !at.Before(f.span.To)
+	return at.Before(f.span.From) || isTooLate
 }
 
 // differs reports whether both names are known and are not equal.

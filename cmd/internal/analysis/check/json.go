@@ -136,7 +136,8 @@ func (j *checkJSON) write(w io.Writer, summary summaryJSON) error {
 		items *spool.Buffer
 	}{{"findings", &j.findings}, {"effects", &j.effects}, {"spans", &j.spans}} {
 		_, _ = out.WriteString(",\n  \"" + list.key + `": [`)
-		separator, end := "\n    ", "]"
+		separator := "\n    "
+		end := "]"
 		errs = append(errs, list.items.Each(func(item []byte) error {
 			_, _ = out.WriteString(separator)
 			separator = ",\n    "
@@ -161,7 +162,8 @@ func (c *checker) summaryJSON(failure error) summaryJSON {
 		return s
 	}
 	if c.explainer != nil {
-		if ends := c.explainer.End(); c.explainEach {
+		ends := c.explainer.End()
+		if c.explainEach {
 			c.json.addEffects(position{}, ends)
 		}
 		s.Outcomes, s.Problems = c.explainer.Summary()

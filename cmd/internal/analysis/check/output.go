@@ -100,7 +100,8 @@ func (c *checker) printSummary() {
 		c.printLine("%s not shown: %s", cli.Plural(c.patternCounts[pattern]-maxListed, "similar line"), pattern)
 	}
 	if c.explainer != nil {
-		if ends := c.explainer.End(); c.explainEach {
+		ends := c.explainer.End()
+		if c.explainEach {
 			c.printExplanation(position{}, ends, nil)
 		}
 	}
@@ -130,7 +131,7 @@ func (c *checker) printMistakes() {
 	}
 	if c.explainEach && c.table != nil && c.hints > 0 {
 		mistakes = append(mistakes, cli.Plural(c.hints, "hint")+"; see the lines above for details")
-	} else if c.explainEach && (c.rejected > 0 || c.hints > 0) {
+	} else if c.explainEach && c.rejected+c.hints > 0 {
 		mistakes = append(mistakes, fmt.Sprintf("%d of %s rejected, %s; see the lines above for details",
 			c.rejected, cli.Plural(c.events, "event"), cli.Plural(c.hints, "hint")))
 	}

@@ -79,7 +79,11 @@ func Stream(ctx context.Context, cfg config.Config, set *collectors.Set, source 
 		if s.position.Seq > before {
 			failures = 1
 		}
-		if failures >= maxAttempts || s.result.Opened.IsZero() && failures >= maxInitialAttempts {
+		limit := maxAttempts
+		if s.result.Opened.IsZero() {
+			limit = maxInitialAttempts
+		}
+		if failures >= limit {
 			return s.result, err
 		}
 		if failures == 1 { // log only once; if all retries fail, the last error is returned

@@ -68,7 +68,7 @@ func (s *streamReader) locateRanges(ctx context.Context) error {
 		part.last = min(part.last, info.Last)
 		part.after = min(part.after, part.last)
 		segments = append(segments, part)
-		total = total + part.last - part.after
+		total += part.last - part.after
 	}
 	s.begin(now, info)
 	s.segments = segments

@@ -103,7 +103,8 @@ func (s *sequence) observe(at int64, e *event.Event) {
 		s.questions++
 	}
 	switch {
-	case sender != event.SenderUser && sender != event.SenderBot || e.Proactive:
+	case sender != event.SenderUser && sender != event.SenderBot:
+	case e.Proactive:
 	case string(s.chat) != e.Chat:
 		s.chat = append(s.chat[:0], e.Chat...)
 		s.sender = sender
@@ -125,7 +126,13 @@ func (s *sequence) newestFirst() bool {
 // warnings describes a suspicious order of messages with equal times. With coarse times, an answer
 // and the next question often coincide, but then so do a question and its answer.
 func (s *sequence) warnings() []string {
-	if s.answerFirst < 3 || s.answerFirst <= 2*s.questionFirst || 10*s.answerFirst < s.questions {
+	const (
+		minCases            = 3
+		maxUsualRatio       = 2 // of ties that start with the answer to ties that start with the question
+		maxQuestionsPerCase = 10
+	)
+	isRare := s.answerFirst < minCases || s.questions > maxQuestionsPerCase*s.answerFirst
+	if isRare || s.answerFirst <= maxUsualRatio*s.questionFirst {
 		return nil
 	}
 	return []string{fmt.Sprintf("a bot message comes just before a user message with the same time in %d cases, so it does not count "+

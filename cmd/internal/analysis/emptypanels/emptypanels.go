@@ -52,7 +52,7 @@ func New() *Tracker {
 	t := &Tracker{}
 	for _, n := range all {
 		fields := slices.DeleteFunc(event.Fields(), func(f event.Field) bool {
-			return n.Field == "" || f.Path() != "data."+n.Field && f.Path() != "data."+n.Alternative
+			return f.Path() != "data."+n.Field && f.Path() != "data."+n.Alternative
 		})
 		t.unmet = append(t.unmet, need{n, fields})
 	}
@@ -63,8 +63,10 @@ func New() *Tracker {
 // counted.
 func (t *Tracker) Add(e *event.Event) {
 	t.unmet = slices.DeleteFunc(t.unmet, func(n need) bool {
-		return (n.Kind == "" || n.Kind == e.Kind.String()) &&
-			(n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.IsSet(e) }))
+		if n.Kind != "" && n.Kind != e.Kind.String() {
+			return false
+		}
+		return n.Field == "" || slices.ContainsFunc(n.fields, func(f event.Field) bool { return f.IsSet(e) })
 	})
 }
 
@@ -73,12 +75,17 @@ func (t *Tracker) Add(e *event.Event) {
 func (t *Tracker) AddExplicitDefaults(e *event.Event, payload []byte) {
 	t.unmet = slices.DeleteFunc(t.unmet, func(n need) bool {
 		return n.Kind == e.Kind.String() && slices.ContainsFunc(n.fields, func(f event.Field) bool {
-			if f.Default != 0 && strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) { // the receiver never encodes a default
+			if f.Default == 0 {
+				return false
+			}
+			if strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) { // the receiver never encodes a default
 				return true
 			}
+			if !bytes.Contains(payload, []byte(`"`+f.Name+`"`)) { // avoids parsing most payloads
+				return false
+			}
 			// In binary mode, the payload is the event's data.
-			return f.Default != 0 && bytes.Contains(payload, []byte(`"`+f.Name+`"`)) &&
-				(hasValue(payload, f.Path()) || hasValue(payload, strings.TrimPrefix(f.Path(), "data.")))
+			return hasValue(payload, f.Path()) || hasValue(payload, strings.TrimPrefix(f.Path(), "data."))
 		})
 	})
 }

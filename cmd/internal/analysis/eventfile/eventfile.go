@@ -334,6 +334,9 @@ func (s *scanner) isTruncated(text []byte) bool {
 		return false
 	}
 	text = bytes.TrimSpace(text)
-	return bytes.IndexByte([]byte(",:["), text[len(text)-1]) < 0 ||
-		bytes.HasPrefix(next, []byte(`{"specversion"`)) || bytes.Contains(next, []byte(`"specversion"`)) && next[len(next)-1] == '}'
+	allowsObject := strings.IndexByte(",:[", text[len(text)-1]) >= 0
+	if !allowsObject || bytes.HasPrefix(next, []byte(`{"specversion"`)) {
+		return true
+	}
+	return bytes.Contains(next, []byte(`"specversion"`)) && next[len(next)-1] == '}'
 }

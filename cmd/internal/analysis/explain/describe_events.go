@@ -136,11 +136,14 @@ func (p *phrases) csat(f *session.Fact) {
 
 // rater adds a clause if the event overwrites another user's rating of the same message or chat.
 func (p *phrases) rater(f *session.Fact, raters map[string]string) {
-	if f.Kind != event.FeedbackGiven && f.Kind != event.CSATSubmitted || f.User == "" {
+	isRating := f.Kind == event.FeedbackGiven || f.Kind == event.CSATSubmitted
+	if !isRating || f.User == "" {
 		return
 	}
 	key := chatName(f.Event) + " " + f.Message
-	if before := raters[key]; before != "" && before != f.User && (f.ChangedFrom != event.Unrated || f.PreviousCSAT != 0) {
+	before := raters[key]
+	isChange := f.ChangedFrom != event.Unrated || f.PreviousCSAT != 0
+	if isChange && before != "" && before != f.User {
 		p.add("replaces another user's rating, because only the last rating in a group chat is counted")
 	}
 	raters[key] = strings.Clone(f.User)
@@ -171,7 +174,9 @@ func (p *phrases) segment(f *session.Fact) {
 	if changesSegment(f) {
 		p.add("the chat keeps its first segment, %q", f.ChatSegment)
 	}
-	if segment := cmp.Or(metric.Truncate(f.Segment), f.ChatSegment); segment != "" && (f.FirstCSAT || f.Cost > 0) {
+	segment := cmp.Or(metric.Truncate(f.Segment), f.ChatSegment)
+	isCounted := f.FirstCSAT || f.Cost > 0
+	if isCounted && segment != "" {
 		p.add("counted for segment %q", segment)
 	}
 }

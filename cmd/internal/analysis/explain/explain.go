@@ -200,7 +200,8 @@ func (ex *Explainer) describeSession(f *session.Fact, parts *phrases) {
 		}
 		c.lastSender = sender
 	}
-	if c.source == "" && (f.Kind == event.ChatStarted || f.Kind.Sender() == event.SenderUser) {
+	isFromUser := f.Kind == event.ChatStarted || f.Kind.Sender() == event.SenderUser
+	if isFromUser && c.source == "" {
 		c.source = strings.Clone(f.Event.Source)
 	}
 	c.events++

@@ -47,7 +47,12 @@ type channelStats struct {
 	minDelay time.Duration // smallest delay between a plausible event time and its stored time
 }
 
-// distinctValues counts how often a field was set, and collects up to 1000 of its distinct values.
+const (
+	maxDistinctValues = 1000 // limits the memory of a distinctValues
+	maxFixedNames     = 20   // so many values of a field never count as free text
+)
+
+// distinctValues counts how often a field was set, and collects its first distinct values.
 type distinctValues struct {
 	total  int
 	values map[string]struct{}
@@ -61,14 +66,14 @@ func (v *distinctValues) add(value string) {
 		v.values = map[string]struct{}{}
 	}
 	v.total++
-	if _, ok := v.values[value]; !ok && len(v.values) < 1000 {
+	if _, ok := v.values[value]; !ok && len(v.values) < maxDistinctValues {
 		v.values[strings.Clone(value)] = struct{}{}
 	}
 }
 
 // looksLikeFreeText reports whether the values are too varied to be used as label values.
 func (v *distinctValues) looksLikeFreeText() bool {
-	return len(v.values) > 20 && 2*len(v.values) > v.total
+	return len(v.values) > maxFixedNames && 2*len(v.values) > v.total
 }
 
 func (ex *Explainer) statsFor(e *event.Event) *channelStats {

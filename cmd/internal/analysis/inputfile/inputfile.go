@@ -148,7 +148,8 @@ func (f *File) openContent(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	f.input, f.unread = input, bufio.NewReaderSize(input, detectionBytes)
+	f.input = input
+	f.unread = bufio.NewReaderSize(input, detectionBytes)
 	return nil
 }
 
@@ -218,13 +219,16 @@ func (f *File) Apply(ctx context.Context, set count.Applier, order count.Order) 
 	return result, err
 }
 
+// progressInterval is the number of events after which applyLog updates the progress and checks for cancellation.
+const progressInterval = 4096
+
 func (f *File) applyLog(ctx context.Context, set count.Applier) (result count.Result, err error) {
 	f.done.Store(0)
 	f.total.Store(uint64(f.Log.Len()))
 	err = f.Log.Each(func(_ int, e *event.Event) error {
 		set.Apply(e.Time, e, nil)
 		result.Messages++
-		if result.Messages%4096 != 0 {
+		if result.Messages%progressInterval != 0 {
 			return nil
 		}
 		f.done.Store(result.Messages)

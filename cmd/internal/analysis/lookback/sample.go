@@ -20,6 +20,12 @@ const (
 	minWidth = 15 * time.Minute
 	// maxTrials limits the search for the longest periods, because each trial queries the server.
 	maxTrials = 8
+	// The search aims to use targetUse of the budget, and accepts a sample that uses at least minUse.
+	minUse, targetUse = 0.85, 0.93
+	// maxGrowth limits the factor by which the periods grow from one trial to the next.
+	maxGrowth = 8
+	// typicalPeriods is the number of periods that the first trial divides the budget by.
+	typicalPeriods = 5
 )
 
 // Index finds positions in a stream.
@@ -71,7 +77,8 @@ func Choose(ctx context.Context, index Index, extent stream.Extent, r Request) (
 		}
 		c.whole = asked.Messages <= r.Budget/2
 	}
-	return c.widest(ctx, time.Duration(float64(c.To.Sub(extent.From))*float64(r.Budget)/float64(all.Messages)/5))
+	affordable := float64(c.To.Sub(extent.From)) * float64(r.Budget) / float64(all.Messages)
+	return c.widest(ctx, time.Duration(affordable/typicalPeriods))
 }
 
 type chooser struct {
@@ -94,7 +101,7 @@ func (c *chooser) widest(ctx context.Context, width time.Duration) (best Sample,
 		}
 		used := float64(s.Messages) / float64(c.Budget)
 		switch {
-		case used >= 0.85 && used <= 1, used > 1 && width == minWidth:
+		case used >= minUse && used <= 1, used > 1 && width == minWidth:
 			return s, nil
 		case used > 1:
 			tooWide = width
@@ -103,7 +110,7 @@ func (c *chooser) widest(ctx context.Context, width time.Duration) (best Sample,
 			best = s
 		}
 		// Assume even traffic, but bisect if an earlier trial contradicts that.
-		width = time.Duration(float64(width) * min(8, 0.93/used))
+		width = time.Duration(float64(width) * min(maxGrowth, targetUse/used))
 		if width <= fits || width >= tooWide {
 			width = (fits + tooWide) / 2
 		}

@@ -149,7 +149,10 @@ func (s *Sorter) merge(f func(Key, []byte) error) error {
 			return err
 		}
 	}
-	s.entries, s.scratch, s.memory = nil, nil, nil // the caller probably needs the memory for the results
+	// The caller probably needs the memory for the results.
+	s.entries = nil
+	s.scratch = nil
+	s.memory = nil
 	runs := make(runHeap, len(s.file.runs))
 	for i := range runs {
 		runs[i] = &run{recordReader: newRecordReader(s.file.openRun(i)), index: i}
