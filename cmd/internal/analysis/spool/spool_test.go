@@ -32,6 +32,19 @@ func randomRecords() []keyed {
 	return list
 }
 
+// requireSameRecords shows only the start of the first record that differs, because the lists take megabytes to print.
+func requireSameRecords[T comparable](t *testing.T, want, got []T) {
+	t.Helper()
+	for i := range min(len(want), len(got)) {
+		if want[i] != got[i] {
+			t.Fatalf("record %d differs:\nwant %.200q\ngot  %.200q", i, fmt.Sprint(want[i]), fmt.Sprint(got[i]))
+		}
+	}
+	if len(want) != len(got) {
+		t.Fatalf("want %d records, got %d", len(want), len(got))
+	}
+}
+
 func TestSorterIsStableInMemoryAndOnDisk(t *testing.T) {
 	for _, limit := range []int{0, 5000, 100_000} {
 		dir := t.TempDir()
@@ -49,10 +62,11 @@ func TestSorterIsStableInMemoryAndOnDisk(t *testing.T) {
 				got = append(got, keyed{k, string(record)})
 				return nil
 			}))
-			require.Equal(t, want, got, "limit %d", limit)
+			requireSameRecords(t, want, got)
 		}
 		require.Equal(t, len(want), s.Len())
 		require.Equal(t, limit > 0, len(s.file.runs) > 1)
+		require.NoError(t, s.FileError())
 		files, err := os.ReadDir(dir)
 		require.NoError(t, err)
 		require.Empty(t, files, "the temporary file has no name")
@@ -76,8 +90,17 @@ func TestBufferKeepsTheOrderInMemoryAndOnDisk(t *testing.T) {
 				got = append(got, string(record))
 				return nil
 			}))
-			require.Equal(t, want, got, "limit %d", limit)
+			requireSameRecords(t, want, got)
 		}
+		require.Equal(t, limit > 0, len(b.file.runs) > 1)
+		require.NoError(t, b.file.err)
+		calls := 0
+		stop := errors.New("stop")
+		require.ErrorIs(t, b.Each(func([]byte) error {
+			calls++
+			return stop
+		}), stop)
+		require.Equal(t, 1, calls)
 		require.NoError(t, b.Close())
 	}
 }
@@ -94,7 +117,7 @@ func TestBufferFallsBackToMemory(t *testing.T) {
 		got = append(got, string(record))
 		return nil
 	}))
-	require.Equal(t, want, got)
+	requireSameRecords(t, want, got)
 	require.Error(t, b.file.err)
 }
 
@@ -129,9 +152,29 @@ func TestSorterFallsBackToMemory(t *testing.T) {
 				got = append(got, keyed{k, string(record)})
 				return nil
 			}))
-			require.Equal(t, want, got)
+			requireSameRecords(t, want, got)
 			require.ErrorContains(t, s.FileError(), "set TMPDIR")
 			require.NoError(t, s.Close())
 		})
 	}
+}
+
+func TestSorterSpillsAtItsLimitAndReportsALostFile(t *testing.T) {
+	s := Sorter{limit: 2 * (entryBytes + 1)}
+	for _, runs := range []int{0, 1, 1, 2} {
+		require.NoError(t, s.Add(Key{}, []byte("a")))
+		require.Len(t, s.file.runs, runs)
+	}
+	require.NoError(t, s.file.file.Close())
+	require.ErrorIs(t, s.Each(func(Key, []byte) error { return nil }), os.ErrClosed)
+	require.ErrorIs(t, s.Close(), os.ErrClosed)
+	require.Equal(t, Sorter{limit: s.limit}, s)
+}
+
+func TestBufferReportsALostFile(t *testing.T) {
+	b := Buffer{limit: 2}
+	require.NoError(t, b.Add([]byte("a")))
+	require.NoError(t, b.file.file.Close())
+	require.ErrorIs(t, b.Each(func([]byte) error { return nil }), os.ErrClosed)
+	require.ErrorIs(t, b.Close(), os.ErrClosed)
 }
