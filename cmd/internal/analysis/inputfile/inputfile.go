@@ -65,15 +65,21 @@ func ChatLogOptions(flags *cli.AnalysisFlags, file string, zone *time.Location) 
 	o := chatlog.Options{Zone: zone, Bot: cmp.Or(flags.Bot, botName(file)), Channel: flags.Channel}
 	var errs []error
 	for _, v := range flags.Columns {
-		errs = append(errs, o.SetColumn(v))
+		if err := o.SetColumn(v); err != nil {
+			errs = append(errs, fmt.Errorf("invalid --column: %w", err))
+		}
 	}
 	for _, v := range flags.Roles {
-		errs = append(errs, o.SetRole(v))
+		if err := o.SetRole(v); err != nil {
+			errs = append(errs, fmt.Errorf("invalid --role: %w", err))
+		}
 	}
 	if flags.DateOrder != "" {
 		var err error
 		o.DateOrder, err = times.ParseOrder(flags.DateOrder)
-		errs = append(errs, err)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("invalid --date-order: %w", err))
+		}
 	}
 	return o, errors.Join(errs...)
 }
