@@ -140,11 +140,14 @@ func (b *backfiller) toFile(ctx context.Context, name string) error {
 			if err != nil {
 				return err
 			}
+			if b.dryRun { // The compressor must be closed before run prints the size.
+				return cli.WithCompression(name, w, func(w io.Writer) error { return text.Write(ctx, w) })
+			}
 			return text.Write(ctx, w)
 		})
 	}
 	if b.dryRun {
-		return cli.WithCompression(name, &size, write)
+		return write(&size)
 	}
 	return cli.WithOutput(name, b.std.Out, write)
 }
