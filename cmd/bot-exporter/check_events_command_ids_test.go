@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"io"
 	"strings"
 	"testing"
 
@@ -40,7 +41,9 @@ func TestCheckHintsAtIDsThatAreNotIDs(t *testing.T) {
 			}
 			for _, input := range []string{"-", fmt.Sprintf("--nats --nats.url=%s --last=%d", url, len(lines(events)))} {
 				for _, flag := range []string{"", "--explain", "--strict"} {
-					code, out, _ := runProgram(t, events, strings.Fields("check "+flag+" "+input)...)
+					var stdout strings.Builder
+					code := run(t.Context(), strings.Fields("check "+flag+" "+input), strings.NewReader(events), &stdout, io.Discard)
+					out := stdout.String()
 					require.Zero(t, code, "%s %s", flag, input)
 					require.Equal(t, 1, strings.Count(out, "hint: "+hint), out)
 					require.NotContains(t, out, "No problems found")

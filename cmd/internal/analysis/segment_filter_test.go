@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -19,9 +20,14 @@ import (
 // event writes an event of a chat on the bot "shop". The fields start with a comma.
 func (s *chatScript) event(at time.Time, chat, user, kind, fields string) {
 	s.chats++
+	stamp := at.Format(time.RFC3339)
+	stored := ""
+	if s.isSorted {
+		stored = `,"storedtime":"` + stamp + `"`
+	}
 	fmt.Fprintf(s, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.%s","time":%q,%s`+
-		`"data":{"bot":"shop","channel":"web","chat":%q,"user":%q%s}}`+"\n",
-		s.chats, kind, at.Format(time.RFC3339), s.attributes, chat, user, fields)
+		`"data":{"bot":"shop","channel":"web","chat":%q,"user":%q%s}%s}`+"\n",
+		s.chats, kind, stamp, s.attributes, chat, user, fields, stored)
 }
 
 func (s *chatScript) run(t *testing.T, register func(*kingpin.Application) (string, cli.Command), args ...string) (string, int, error) {
@@ -39,7 +45,7 @@ func (s *chatScript) run(t *testing.T, register func(*kingpin.Application) (stri
 // tenantScript returns two days of chats of n tenants with different failure rates. From 12:00 on the second day, most chats of
 // "tenant 7" have the given fault. Only chat.ended names the segment, and it arrives after the short idle timeout of the commands.
 func tenantScript(n int, fault string) *chatScript {
-	s, rng := &chatScript{}, rand.New(rand.NewPCG(1, 2))
+	s, rng := &chatScript{isSorted: true}, rand.New(rand.NewPCG(1, 2))
 	const total = 4000
 	for i := range total {
 		at, id, tenant := scriptStart.Add(48*time.Hour/total*time.Duration(i)), fmt.Sprint("c", i), rng.IntN(n)
@@ -56,6 +62,11 @@ func tenantScript(n int, fault string) *chatScript {
 		}
 		s.event(at.Add(20*time.Minute), id, id, "chat.ended", fmt.Sprintf(`,"segment":"tenant %d"`, tenant))
 	}
+	lines := slices.Collect(strings.Lines(s.String()))
+	storedTime := func(line string) string { return line[strings.LastIndexByte(line, ','):] }
+	slices.SortStableFunc(lines, func(a, b string) int { return strings.Compare(storedTime(a), storedTime(b)) })
+	s.Reset()
+	s.WriteString(strings.Join(lines, ""))
 	return s
 }
 
@@ -90,7 +101,7 @@ func TestWhyNamesNoHealthyTenant(t *testing.T) {
 }
 
 func TestSearchForASegmentRulesOutNoOtherCause(t *testing.T) {
-	s := &chatScript{}
+	s := &chatScript{isSorted: true}
 	for i := range 2000 {
 		at, id := scriptStart.Add(time.Duration(i)*time.Minute), fmt.Sprint("c", i)
 		s.event(at, id, id, "message.user", fmt.Sprintf(`,"topic":"topic %d","segment":"tenant %d"`, i%3, i%20))

@@ -24,6 +24,7 @@ type scriptedChat struct {
 	attributes          string // see chatScript
 	user, fields, reply string // the last two are further fields of the question and the reply
 	latency, wait       time.Duration
+	needsAllDays        bool
 	requests, skipped   bool
 	more                [][2]string // the types and fields of further events
 	late                [][2]string // like more, but sent six hours later
@@ -34,8 +35,9 @@ func (c *scriptedChat) chance(p float64) bool { return c.rng.Float64() < p }
 const scriptedRelease = "--from=2025-12-05T08:00:00Z"
 
 // releaseScript returns 600 chats from 08:00 to 16:00 on each of five days. The last day follows a release.
+// With -short, the first two days are left out, unless the chats need them.
 func releaseScript(describe func(*scriptedChat)) *chatScript {
-	s, rng := &chatScript{}, rand.New(rand.NewPCG(9, 3))
+	s, rng := &chatScript{isSorted: true}, rand.New(rand.NewPCG(9, 3))
 	type scripted struct {
 		at    time.Time
 		write func()
@@ -44,7 +46,9 @@ func releaseScript(describe func(*scriptedChat)) *chatScript {
 	for i := range 5 * 600 {
 		at, id := scriptStart.AddDate(0, 0, i/600).Add(8*time.Hour+time.Duration(i%600)*48*time.Second), fmt.Sprint("c", i)
 		c := scriptedChat{rng: rng, number: i, released: i >= 4*600, user: id, latency: time.Second}
-		if describe(&c); c.skipped {
+		describe(&c)
+		isLeftOut := testing.Short() && i < 2*600 && !c.needsAllDays
+		if c.skipped || isLeftOut {
 			continue
 		}
 		add := func(at time.Time, kind, fields string) {
@@ -130,12 +134,14 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 			}
 		}, exitUndecided, "Missed handover rate got much worse", "were never accepted"},
 		"handovers wait a little longer": {func(c *scriptedChat) {
+			c.needsAllDays = true
 			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: 8 * time.Minute, true: 12 * time.Minute}[c.released]
 		}, 0, `Missed handover rate \(25.0 pp\)(?s:.*)you can keep the release`, ""},
 		"handovers wait much longer": {func(c *scriptedChat) {
 			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: 8 * time.Minute, true: 3 * time.Hour / 2}[c.released]
 		}, exitUndecided, `Missed handover rate \(25.0 pp\)(?s:.*)wait time got much worse`, "had a wait time of more than"},
 		"the service desk is always slow in the afternoon": {func(c *scriptedChat) {
+			c.needsAllDays = true
 			c.requests, c.wait = c.chance(0.3), map[bool]time.Duration{false: time.Minute, true: 220 * time.Minute}[c.number%600 >= 375]
 		}, 0, "you can keep the release", ""},
 		"good ratings always come late": {func(c *scriptedChat) {
@@ -186,6 +192,7 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 			}
 		}, exitUndecided, "custom event: order changed greatly", topic},
 		"one customer breaks": {func(c *scriptedChat) {
+			c.needsAllDays = true
 			customer := c.number % 30
 			c.fields = fmt.Sprintf(`,"segment":"customer %d"`, customer)
 			c.reply = choose(c.number/30%5 == 0 || c.released && customer == 7, `,"fallback":true`, "")
@@ -252,6 +259,9 @@ func TestWhyExaminesEveryFindingOfVerdict(t *testing.T) {
 			answer := script.why(t, question, scriptedRelease)
 			require.Contains(t, answer, c.cause)
 			require.NotContains(t, answer, " verdict ")
+			if testing.Short() && !strings.Contains(name, "costs") { // The keys of the KPIs vary little between the cases.
+				return
+			}
 
 			out, _, err = script.run(t, VerdictCommand, scriptedRelease, "--format=json")
 			require.NoError(t, err)

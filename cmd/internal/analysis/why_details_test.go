@@ -20,6 +20,8 @@ type chatScript struct {
 	chats int
 	// attributes holds further CloudEvents attributes for the method event, each followed by a comma.
 	attributes string
+	// isSorted makes the method event add a stored time, which spares the commands from sorting the file.
+	isSorted bool
 }
 
 var scriptStart = time.Date(2025, 12, 1, 0, 0, 0, 0, time.UTC)
