@@ -203,3 +203,23 @@ func TestRepeatedFailuresLogOneWarning(t *testing.T) {
 		require.Equal(t, 1, strings.Count(log.String(), "\n"), log)
 	})
 }
+
+// stalledSource is a stream that has a message, but never delivers it.
+type stalledSource struct{ trimmedSource }
+
+func (*stalledSource) Open(context.Context, stream.Position) (stream.Info, error) {
+	return stream.Info{First: 1, Last: 1, Pending: 1}, nil
+}
+
+func (*stalledSource) Peek(context.Context, stream.Position) (*stream.Message, stream.Info, error) {
+	return &stream.Message{Seq: 1}, stream.Info{}, nil
+}
+
+func TestStalledStreamIsNotTakenForComplete(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		_, err := Stream(t.Context(), config.Defaults(), collectors.New(collectors.Defaults()), &stalledSource{}, slog.New(slog.DiscardHandler), StreamOptions{})
+		require.EqualError(t, err, "timed out after 5s waiting for the next message, although the stream has unread messages")
+		require.Equal(t, 95*time.Second, time.Since(began), "ten timeouts, with pauses of one to nine seconds")
+	})
+}

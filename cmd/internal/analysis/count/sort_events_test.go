@@ -1,17 +1,21 @@
 package count
 
 import (
+	"context"
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
+	"testing/iotest"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
@@ -121,4 +125,107 @@ func TestLastChatsCloseOnlyIfTheyHaveTimedOutByNow(t *testing.T) {
 		_, open := set.NextTimeout()
 		require.Equal(t, now < 100*time.Hour, open)
 	}
+}
+
+func TestWarningAboutTiesStartsAtItsThresholds(t *testing.T) {
+	for _, c := range []struct{ answerFirst, questionFirst, unanswered, warnings int }{
+		{2, 0, 0, 0}, {3, 0, 0, 1}, {4, 2, 0, 0}, {5, 2, 0, 1}, {3, 0, 27, 1}, {3, 0, 28, 0},
+	} {
+		var lines []string
+		for range c.answerFirst {
+			lines = append(lines, reversed(turn("A", len(lines)))...)
+		}
+		for range c.questionFirst {
+			lines = append(lines, turn("A", len(lines))...)
+		}
+		for range c.unanswered {
+			lines = append(lines, message("q", "A", len(lines), ""))
+		}
+		_, warnings := applied(t, lines, FileOrder)
+		require.Len(t, warnings, c.warnings, "%+v", c)
+	}
+}
+
+func TestTieCountsOnceAndOnlyWithinAChat(t *testing.T) {
+	question := event.Event{Kind: event.MessageUser, Chat: "A"}
+	answer := event.Event{Kind: event.MessageBot, Chat: "A"}
+	for name, c := range map[string]struct {
+		events                     []event.Event
+		questionFirst, answerFirst int
+	}{
+		"two answers":    {[]event.Event{question, answer, answer}, 1, 0},
+		"two questions":  {[]event.Event{answer, question, question}, 0, 1},
+		"only questions": {[]event.Event{question, question}, 0, 0},
+		"only answers":   {[]event.Event{answer, answer}, 0, 0},
+		"other chat":     {[]event.Event{{Kind: event.MessageBot, Chat: "B"}, question}, 0, 0},
+		"proactive":      {[]event.Event{{Kind: event.MessageBot, Chat: "A", Proactive: true}, question}, 0, 0},
+		"other event":    {[]event.Event{{Kind: event.ChatStarted, Chat: "A"}, answer, question}, 0, 1},
+	} {
+		var s sequence
+		for i := range c.events {
+			s.observe(1, &c.events[i])
+		}
+		require.Equal(t, [2]int{c.questionFirst, c.answerFirst}, [2]int{s.questionFirst, s.answerFirst}, name)
+	}
+}
+
+func TestTiesAreReversedOnlyIfTimesMostlyFall(t *testing.T) {
+	lines := []string{message("q", "A", 200, ""), message("q", "B", 200, ""), message("q", "C", 1, "")}
+	got, _ := applied(t, lines, TimeOrder)
+	require.Equal(t, "qC1 qB200 qA200", got)
+	got, _ = applied(t, append(lines, message("q", "D", 2, "")), TimeOrder)
+	require.Equal(t, "qC1 qD2 qA200 qB200", got)
+	_, warnings := applied(t, lines, FileOrder)
+	require.Len(t, warnings, 1, "a file that is not sorted gets a warning")
+}
+
+func TestSortingKeepsTheDetailsOfMessages(t *testing.T) {
+	sorter := eventSorter{cfg: event.Config{TypePrefix: "com.acme.", MaxSize: 10}}
+	sender := event.Event{Source: "/b", Version: "2", Bot: "shop"}
+	rejection := event.Reject{Reason: event.Malformed, Kind: event.ToolCalled, ReceiverRejected: 300}
+	require.NoError(t, sorter.add(7, &sender, &rejection))
+	require.NoError(t, sorter.add(8, &event.Event{Kind: event.Custom, ID: "1", Source: "/b", Bot: "b", Channel: "c", Key: "k"}, nil))
+	var times []int64
+	require.NoError(t, sorter.each(t.Context(), func(stored int64, e *event.Event, reject *event.Reject) {
+		times = append(times, stored)
+		if stored == 7 {
+			require.Equal(t, &sender, e)
+			require.Equal(t, &rejection, reject)
+		}
+	}))
+	require.Equal(t, []int64{7, 8}, times)
+}
+
+func TestSortingReportsFailures(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	result, err := File(ctx, config.Defaults(), new(recorder), strings.NewReader("x\n"+message("q", "A", 0, "")), TimeOrder)
+	require.ErrorIs(t, err, context.Canceled)
+	require.Zero(t, result.Valid())
+	_, err = File(t.Context(), config.Defaults(), new(recorder), iotest.ErrReader(io.ErrClosedPipe), TimeOrder)
+	require.ErrorIs(t, err, io.ErrClosedPipe)
+}
+
+func TestChatClosesAtItsTimeoutOnlyBeforeATrustedTime(t *testing.T) {
+	for attributes, want := range map[string]time.Duration{"": 30 * time.Minute, `,"storedtime":"2026-03-02T11:00:00Z"`: 2 * time.Hour} {
+		cfg := config.Defaults()
+		set := collectors.New(cfg.KPIs)
+		var closed time.Duration
+		set.OnFact(func(f *session.Fact) {
+			if len(f.Closed) > 0 {
+				closed = time.Unix(0, f.Clock).Sub(start)
+			}
+		})
+		text := message("q", "A", 0, "") + "\n" + message("q", "B", 119, attributes)
+		_, err := File(t.Context(), cfg, NewTimeouts(cfg.KPIs, set), strings.NewReader(text), FileOrder)
+		require.NoError(t, err)
+		require.Equal(t, want, closed)
+	}
+}
+
+func TestFirstValidEventDecidesWhetherAFileIsSorted(t *testing.T) {
+	got, _ := applied(t, []string{"x", message("q", "A", 2, `,"storedtime":"2026-03-02T10:00:00Z"`), message("q", "A", 1, "")}, TimeOrder)
+	require.Equal(t, "malformed qA2 qA1", got)
+	got, _ = applied(t, []string{message("q", "A", 2, ""), message("q", "A", 1, `,"storedtime":"2026-03-02T09:01:00Z"`)}, TimeOrder)
+	require.Equal(t, "qA1 qA2", got)
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
@@ -65,4 +66,21 @@ func TestFieldThatIsSentWithItsDefaultValueIsNotMissing(t *testing.T) {
 		missing := slices.ContainsFunc(s.Missing(), func(n Need) bool { return n.Kind == "agent.triggered" && n.Field == "agent.kind" })
 		require.Equal(t, want, missing, payload)
 	}
+}
+
+func TestTracesProvideOnlyTheFieldsThatHaveADefault(t *testing.T) {
+	tracker := New()
+	isMissing := func(field string) bool {
+		return slices.ContainsFunc(tracker.Missing(), func(n Need) bool { return n.Field == field })
+	}
+	reply := &event.Event{Kind: event.MessageBot, Source: exporter.TraceSourcePrefix + "shop"}
+	agent := &event.Event{Kind: event.AgentTriggered, Source: reply.Source}
+	tracker.Add(reply)
+	tracker.Add(agent)
+	tracker.AddExplicitDefaults(reply, nil)
+	tracker.AddExplicitDefaults(&event.Event{Kind: event.AgentTriggered}, []byte(`{"agent":{"kind":""}}`))
+	require.True(t, isMissing("fallback"))
+	require.True(t, isMissing("agent.kind"))
+	tracker.AddExplicitDefaults(agent, nil)
+	require.False(t, isMissing("agent.kind"))
 }

@@ -256,3 +256,47 @@ func TestLongMalformedFilesAreReadInLinearTime(t *testing.T) {
 }
 
 const typicalEvent = `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"2026-03-02T08:00:00Z","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}`
+
+func TestDecodeTellsStoredTimesFromEventTimes(t *testing.T) {
+	const stored = `"storedtime":"2026-03-02T08:00:01Z"`
+	for text, want := range map[string]bool{
+		typicalEvent: false,
+		strings.Replace(typicalEvent, ",", ",\n", 1):                  false,
+		strings.Replace(typicalEvent, "}}", "},"+stored+"}", 1):       true,
+		strings.Replace(typicalEvent, "{", "{"+stored+",", 1):         true,
+		`{"data":` + typicalEvent + `}`:                               false,
+		`{"time":"2026-03-02T08:00:01Z","data":` + typicalEvent + `}`: true,
+	} {
+		var got []bool
+		require.NoError(t, Decode(strings.NewReader(text), event.NewDecoder(event.Config{}), new(Clock), func(m *Decoded) error {
+			got = append(got, m.HasStoredTime)
+			return nil
+		}))
+		require.Equal(t, []bool{want}, got, text)
+	}
+}
+
+func TestReadingEndsAtTheFirstError(t *testing.T) {
+	for failAt, want := range map[int]error{600: io.ErrShortWrite, 2000: io.ErrClosedPipe} {
+		in := io.MultiReader(strings.NewReader(strings.Repeat(typicalEvent+"\n", 1500)), iotest.ErrReader(io.ErrClosedPipe))
+		calls := 0
+		err := Decode(in, event.NewDecoder(event.Config{}), new(Clock), func(*Decoded) error {
+			calls++
+			if calls == failAt {
+				return io.ErrShortWrite
+			}
+			return nil
+		})
+		require.ErrorIs(t, err, want)
+		require.Equal(t, min(failAt, 1500), calls)
+	}
+	require.ErrorIs(t, Read(iotest.ErrReader(io.ErrClosedPipe), nil), io.ErrClosedPipe)
+}
+
+func TestOnlyAnEventEndsATruncatedObject(t *testing.T) {
+	for next, want := range map[string]int{
+		`{"id":1,"specversion":1}`: 2, `{"specversion":1,`: 2, `{"id":1,"specversion":1,`: 1, `{"id":1}`: 1,
+	} {
+		require.Len(t, readMessages(t, "{\"a\": \n"+next), want, next)
+	}
+}

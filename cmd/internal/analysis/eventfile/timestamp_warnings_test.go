@@ -57,3 +57,24 @@ func TestEventsWithoutTimeCauseWarning(t *testing.T) {
 	require.Equal(t, []string{"events without a time (3 of 4) are counted at the time of the preceding event, except at the start of the file, where they belong to no period (2); set the time attribute on every event"},
 		warningsFor([]float64{0, 0, 6, 0}))
 }
+
+func TestOrderWarningStartsAtItsThresholds(t *testing.T) {
+	for name, c := range map[string]struct{ quiet, warned []float64 }{
+		"span of a second":       {[]float64{11, 10}, []float64{11.5, 10}},
+		"average lag of a tenth": {[]float64{100, 200, 170}, []float64{100, 200, 169}},
+		"single lag of an hour":  {[]float64{1, 93600, 90000}, []float64{1, 93601, 90000}},
+	} {
+		require.Empty(t, warningsFor(c.quiet), name)
+		require.Len(t, warningsFor(c.warned), 1, name)
+	}
+}
+
+func TestTicksAndRejectedMessagesNeedNoTime(t *testing.T) {
+	var c Clock
+	timed := &event.Event{Kind: event.Custom, HasTime: true, Time: 3}
+	require.EqualValues(t, 5, c.Stored(Message{Stored: 5}, timed, nil))
+	require.EqualValues(t, 5, c.Stored(Message{}, timed, &event.Reject{}))
+	require.EqualValues(t, 5, c.Stored(Message{}, &event.Event{}, nil))
+	require.Empty(t, c.Warnings())
+	require.EqualValues(t, 3, c.Stored(Message{}, timed, nil))
+}

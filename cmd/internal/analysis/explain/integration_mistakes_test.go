@@ -2,6 +2,7 @@ package explain
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -9,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
 // Each table entry sets the statistics twice: just below a warning's threshold, which must cause no
@@ -98,4 +100,42 @@ func TestEventsAddUpInChannelStats(t *testing.T) {
 		csatRatings: 2, maxScore: 4, users: 1, chats: 1, outcomes: [len(channelStats{}.outcomes)]int{session.Escalated: 1}, timed: 12, clamped: 1, tooOld: 1,
 		errors: one("timeout"), topics: one("returns"), agents: one("faq"), keys: one("sale"), sources: one("/bots/shop"),
 	}}, explainer.allStats)
+}
+
+func TestBotThatSendsOnlyTracesIsNotToldToSendEvents(t *testing.T) {
+	explainer := newTraffic()
+	for i := range 4 {
+		explainer.sendAfter(0, event.Event{Kind: event.MessageBot, Chat: fmt.Sprint(i), Source: exporter.TraceSourcePrefix + "shop"})
+	}
+	explainer.End()
+	_, mistakes := explainer.Summary()
+	require.Empty(t, mistakes)
+	explainer.sendAfter(0, event.Event{Kind: event.MessageBot})
+	_, mistakes = explainer.Summary()
+	require.Len(t, mistakes, 2)
+}
+
+func TestOnlyOldEventsGetTheAdviceAboutPastChats(t *testing.T) {
+	for age, want := range map[time.Duration]bool{59 * time.Minute: false, time.Hour: true, 9999 * time.Hour: true, -time.Hour: false} {
+		explainer := newTraffic()
+		explainer.sendAfter(0, event.Event{Kind: event.Custom, Key: "k", HasTime: true, Time: explainer.clock.Add(-age).UnixNano()})
+		_, mistakes := explainer.Summary()
+		require.Len(t, mistakes, 1, age)
+		require.Equal(t, want, strings.HasSuffix(mistakes[0], exporter.PastChatsAdvice), age)
+	}
+}
+
+func TestSegmentPerChatIsReported(t *testing.T) {
+	explainer := newTraffic()
+	for i := range 21 {
+		id := fmt.Sprint("id-", i)
+		explainer.sendAfter(0, event.Event{Kind: event.MessageUser, Chat: id, User: id, Segment: id})
+		explainer.sendAfter(0, event.Event{Kind: event.MessageBot, Chat: id})
+	}
+	require.Equal(t, `shop web id-0 llm.called: call to m succeeded; counted for segment "id-0"`,
+		explainer.sendAfter(0, event.Event{Kind: event.LLMCalled, Chat: "id-0", Provider: "p", Model: "m", Cost: 1, HasCost: true, Currency: "EUR"}))
+	explainer.End()
+	_, mistakes := explainer.Summary()
+	require.Len(t, mistakes, 1)
+	require.Contains(t, mistakes[0], "data.segment has 21 different values in 21 chats")
 }

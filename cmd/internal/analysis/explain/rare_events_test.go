@@ -48,7 +48,7 @@ func TestRareEventsAreExplained(t *testing.T) {
 		}, "d message.user: arrived out of order, after the response to it; user counted as active"},
 		{time.Second, func() event.Event { return rating(event.Withdrawn) },
 			"c feedback.given: message m has no rating to withdraw; user counted as active"},
-		{time.Second, func() event.Event { return rating(event.Positive) }, ""},
+		{time.Second, func() event.Event { return rating(event.Positive) }, "c feedback.given: message m rated positive; user counted as active"},
 		{time.Second, func() event.Event { return rating(event.Positive) },
 			"c feedback.given: message m was already rated positive; user counted as active"},
 		{time.Second, func() event.Event { return csat }, ""},
@@ -69,4 +69,15 @@ func TestRareEventsAreExplained(t *testing.T) {
 			require.Equal(t, step.want, strings.ReplaceAll(have, "shop web ", ""))
 		}
 	}
+}
+
+func TestImplausibleStoredTimeAndMissingEventTimeAreExplained(t *testing.T) {
+	explainer := newTraffic()
+	explainer.sendAfter(0, event.Event{Kind: event.Custom, Key: "k"})
+	untimed := event.Event{Kind: event.Custom, Key: "k", Bot: "shop", Channel: "web", ID: "x"}
+	require.Equal(t, "shop web custom: custom event k counted; the time at which the event was stored is implausibly far ahead and was ignored (time.max_jump)",
+		joinLines(explainer.Explain(explainer.clock.AddDate(1, 0, 0).UnixNano(), &untimed, nil)))
+	_, mistakes := explainer.Summary()
+	require.Len(t, mistakes, 1)
+	require.Contains(t, mistakes[0], "no time attribute in 1 of 2 events")
 }

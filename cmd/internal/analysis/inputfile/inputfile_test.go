@@ -3,16 +3,21 @@ package inputfile
 import (
 	"bytes"
 	"errors"
+	"fmt"
 	"io"
 	"log/slog"
+	"os"
 	"strings"
 	"testing"
+	"testing/iotest"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 )
 
@@ -95,4 +100,131 @@ func TestEventsAfterTracesStillCount(t *testing.T) {
 	result, err := f.Apply(t.Context(), collectors.New(collectors.Defaults()), count.FileOrder)
 	require.NoError(t, err)
 	require.EqualValues(t, 1, result.Valid())
+}
+
+// recorder describes the events that are applied to it.
+type recorder []string
+
+func (r *recorder) Apply(stored int64, e *event.Event, _ *event.Reject) collectors.Disposition {
+	*r = append(*r, fmt.Sprintf("%s %s %s %s %s", time.Unix(0, stored).UTC().Format(time.DateTime), e.Bot, e.Channel, e.Chat, e.Kind))
+	return collectors.Counted
+}
+
+func TestFlagsAndSettingsApplyToAChatLog(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "shop.csv", "chat_id,ref,timestamp,role,text\n1,r,03/04/2026 10:00:00,user,hi\n1,r,03/04/2026 10:00:02,zed,hello\n")
+	cfg := config.Defaults()
+	cfg.KPIs.Session.Location = time.FixedZone("JST", 9*3600)
+	for flags, want := range map[string]string{
+		"--date-order=dmy": "2026-04-03 01:00:02 shop web 1 message.bot",
+		"--date-order=mdy --bot=bank --channel=sms --column=chat=ref": "2026-03-04 01:00:02 bank sms r message.bot",
+	} {
+		f, err := openArguments(t, cfg, io.Discard, strings.Fields("shop.csv --role=zed=bot "+flags)...)
+		require.NoError(t, err)
+		var got recorder
+		result, err := f.Apply(t.Context(), &got, count.TimeOrder)
+		require.NoError(t, err)
+		require.EqualValues(t, 2, result.Messages)
+		require.Equal(t, want, got[1])
+	}
+	writeFile(t, "events", oneEvent)
+	for _, flag := range []string{"--column=nonsense", "--role=nonsense", "--date-order=nonsense"} {
+		_, err := openArguments(t, cfg, io.Discard, "events", flag)
+		require.ErrorContains(t, err, "nonsense")
+		require.ErrorContains(t, err, strings.TrimSuffix(flag, "=nonsense"))
+	}
+}
+
+func TestOpenDescribesAChatLogUnlessItIsQuiet(t *testing.T) {
+	for _, quiet := range []bool{false, true} {
+		var stderr, want strings.Builder
+		content := "timestamp,question,answer\n2026-03-09T10:00:00Z,hi,hello\n"
+		f := File{Name: "-", Quiet: quiet, std: cli.Stdio{In: strings.NewReader(content), Err: &stderr}, logger: slog.New(slog.DiscardHandler)}
+		require.NoError(t, f.Open(t.Context()))
+		require.NotEmpty(t, f.Log.Summary.Warnings)
+		if !quiet {
+			fmt.Fprintln(&want, strings.Join(f.Log.Summary.Lines(), "\n"))
+			for _, text := range f.Log.Summary.Warnings {
+				cli.Stdio{Err: &want}.Warn(text)
+			}
+		}
+		require.Equal(t, want.String(), stderr.String())
+		f.Close()
+	}
+}
+
+func TestBotIsNamedAfterItsChatLog(t *testing.T) {
+	for file, want := range map[string]string{"a/shop.csv.gz": "shop", "my.shop.json.zst": "my.shop", "-": "bot", ".csv": "bot", "/dev/fd/63": "bot"} {
+		require.Equal(t, want, botName(file), file)
+	}
+}
+
+func TestOnlyEventsFromAPipeCannotBeReadAgain(t *testing.T) {
+	t.Chdir(t.TempDir())
+	writeFile(t, "-", "")
+	require.False(t, openInput(t, strings.NewReader(oneEvent)).Repeatable())
+	require.True(t, openInput(t, strings.NewReader(table)).Repeatable())
+
+	content := strings.Replace(oneEvent, "bot.custom", "acme.custom", 1)
+	writeFile(t, "events", content)
+	cfg := config.Defaults()
+	cfg.Events.TypePrefix = "acme."
+	f, err := openArguments(t, cfg, io.Discard, "events")
+	require.NoError(t, err)
+	require.True(t, f.Repeatable())
+	for range 2 {
+		result, err := f.Apply(t.Context(), new(recorder), count.TimeOrder)
+		require.NoError(t, err)
+		require.EqualValues(t, 1, result.Valid())
+		require.EqualValues(t, len(content), f.done.Load(), "progress")
+		require.EqualValues(t, len(content), f.total.Load(), "size")
+	}
+	require.NoError(t, os.Remove("events"))
+	_, err = f.Apply(t.Context(), new(recorder), count.TimeOrder)
+	require.ErrorContains(t, err, "no such file")
+}
+
+func TestSortingInMemoryIsLoggedOnce(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("TMPDIR", "missing")
+	writeFile(t, "events", strings.Repeat(strings.Replace(oneEvent, "/b", strings.Repeat("/b", 60), 1), 17_000))
+	var log strings.Builder
+	f, err := openArguments(t, config.Defaults(), &log, "events")
+	require.NoError(t, err)
+	for range 2 {
+		_, err := f.Apply(t.Context(), new(recorder), count.TimeOrder)
+		require.NoError(t, err)
+		require.Equal(t, 1, strings.Count(log.String(), "failed to use a temporary file"))
+	}
+}
+
+func TestPlainTextIsToldFromTranscriptsAndDamagedJSON(t *testing.T) {
+	const message = "12/03/2026, 09:15 - Ann: hi\n"
+	for text, want := range map[string]textKind{
+		" \n": notPlainText, `log {"a"`: notPlainText, "log\n {a": notPlainText, "spec_version": notPlainText, "a\x01": notPlainText,
+		"Hello {name}": plainText, strings.Repeat("notice\n", 150) + message: plainText,
+		strings.Repeat("notice\n", 140) + message + `{"a":1}`: transcript, "\u200e[12.03.26, 9:15:02\u202fAM] Ann: hi": transcript,
+	} {
+		require.Equal(t, want, detectText([]byte(text)), "%.40q", text)
+	}
+	require.ErrorContains(t, plainText.explain("-"), "standard input has no valid events and looks like plain text;")
+	require.ErrorContains(t, transcript.chatLogError("a", io.EOF), "a has no valid events and looks like a plain-text chat transcript")
+	require.EqualError(t, plainText.chatLogError("a", io.EOF), "failed to read the chat log a: EOF")
+}
+
+func TestOpenReportsUnusableInput(t *testing.T) {
+	for want, in := range map[string]io.Reader{
+		"closed pipe": io.MultiReader(strings.NewReader(table), iotest.ErrReader(io.ErrClosedPipe)),
+		"failed to read the chat log standard input": strings.NewReader(strings.ReplaceAll(table, "bot,", "agent,")),
+	} {
+		f := File{Name: "-", Quiet: true, std: cli.Stdio{In: in}}
+		_, err := f.Apply(t.Context(), new(recorder), count.TimeOrder)
+		require.ErrorContains(t, err, want)
+		f.Close()
+	}
+}
+
+func TestChatLogMayBeLongerThanTheExaminedPrefix(t *testing.T) {
+	content := table + strings.Repeat("2,2026-03-09T11:00:00Z,user,"+strings.Repeat("word ", 200)+"\n", 70)
+	require.Equal(t, 72, openInput(t, strings.NewReader(content)).Log.Summary.Rows)
 }

@@ -1,14 +1,19 @@
 package lookback
 
 import (
+	"cmp"
 	"context"
+	"fmt"
+	"io"
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -130,4 +135,102 @@ func TestEarlierDaysHaveTheSameHoursAcrossADaylightSavingChange(t *testing.T) {
 	require.Equal(t, 1, BaselineDays(monday)[0])
 	shortDay := timetext.TimeRange{From: at(28, 12), To: at(29, 12).Add(30 * time.Minute)} // 23.5 hours
 	require.Equal(t, 2, BaselineDays(shortDay)[0], "the periods must not overlap")
+}
+
+func hoursAgo(from, to int) timetext.TimeRange {
+	return timetext.TimeRange{From: ago(from), To: ago(to)}
+}
+
+func TestBaselineHasUpTo14PeriodsIn28Days(t *testing.T) {
+	require.Equal(t, []int{1, 2, 3, 4, 5, 6, 7, 8, 9, 10, 11, 12, 13, 14}, BaselineDays(hoursAgo(23, 0)))
+	require.Equal(t, []int{7, 14, 21, 28}, BaselineDays(hoursAgo(6*24, 0)))
+	require.Equal(t, []int{15}, BaselineDays(hoursAgo(14*24, 0)))
+}
+
+func TestPeriodInTheRepeatedHourKeepsItsLength(t *testing.T) {
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	require.NoError(t, err)
+	from := time.Date(2026, 10, 25, 0, 50, 0, 0, time.UTC).In(berlin)
+	r := timetext.TimeRange{From: from, To: from.Add(20 * time.Minute)}
+	require.Equal(t, r, DaysEarlier(r, 0))
+	require.Equal(t, 20*time.Minute, DaysEarlier(r, 1).Length())
+}
+
+func TestRangesAreMergedAndPadded(t *testing.T) {
+	type ranges = []timetext.TimeRange
+	require.Equal(t, ranges{hoursAgo(20, 8), hoursAgo(3, 2)}, Merge(ranges{hoursAgo(3, 2), hoursAgo(5, 5), hoursAgo(10, 8), hoursAgo(20, 10), hoursAgo(15, 12)}))
+	require.Equal(t, ranges{hoursAgo(22, 9), {From: ago(5)}}, Pad(ranges{hoursAgo(3, 1), hoursAgo(20, 10)}, 2*time.Hour, time.Hour, end))
+	require.Equal(t, ranges{{From: ago(2)}}, Pad(ranges{hoursAgo(-5, -6)}, 2*time.Hour, time.Hour, end))
+	require.Equal(t, ranges{hoursAgo(10, 8), hoursAgo(7, 3)}, Sample{Periods: ranges{hoursAgo(20, 10), hoursAgo(8, 7), hoursAgo(3, 0)}}.Gaps())
+}
+
+func TestChosenPeriods(t *testing.T) {
+	berlin, err := time.LoadLocation("Europe/Berlin")
+	require.NoError(t, err)
+	newYork, err := time.LoadLocation("America/New_York") // changed its clocks on 8 March
+	require.NoError(t, err)
+	var out strings.Builder
+	for _, c := range []struct {
+		name    string
+		traffic traffic
+		request Request
+	}{
+		{"ten days", newTraffic(10, even), Request{}},
+		{"five days, with a long idle timeout", newTraffic(5, even), Request{IdleTimeout: time.Hour, To: ago(-5)}},
+		{"three days", newTraffic(3, even), Request{}},
+		{"change of clocks", newTraffic(10, even), Request{Zone: newYork}},
+		{"recent start", newTraffic(10, even), Request{From: ago(1), Zone: newYork}},
+		{"start within half of the budget", newTraffic(10, even), Request{From: ago(7)}},
+		{"start beyond half of the budget", newTraffic(10, even), Request{From: ago(8)}},
+		{"start over a week ago", newTraffic(20, even), Request{From: ago(200)}},
+		{"start after the end", newTraffic(10, even), Request{From: ago(-5)}},
+		{"early end", newTraffic(10, even), Request{To: ago(230)}},
+		{"end before the stream", newTraffic(10, even), Request{To: ago(300)}},
+		{"recent silence", newTraffic(10, func(h int) uint64 { return 5000 * uint64(min(1, h/200)) }), Request{}},
+		{"burst", newTraffic(10, func(h int) uint64 { return 10 + map[int]uint64{3: 1e6}[h] }), Request{}},
+	} {
+		last, _ := c.traffic.SeqBefore(t.Context(), end)
+		c.request.Budget = 500_000
+		c.request.Zone = cmp.Or(c.request.Zone, berlin)
+		extent := stream.Extent{From: ago(len(c.traffic) / 60), To: end, First: 1, Last: last, Messages: last / 2} // half match the subjects
+		s, err := Choose(t.Context(), c.traffic, extent, c.request)
+		require.NoError(t, err)
+		fmt.Fprintf(&out, "%s: %d messages\n  analyze%s\n  read   %s\n", c.name, s.Messages, describeAges(s.Periods), describeAges(s.Ranges))
+	}
+	golden.File(t, "testdata/samples.txt", out.String())
+}
+
+// describeAges says how long ago each range starts and ends.
+func describeAges(ranges []timetext.TimeRange) (text string) {
+	for _, r := range ranges {
+		text += " " + end.Sub(r.From).String() + ".."
+		if !r.To.IsZero() {
+			text += end.Sub(r.To).String()
+		}
+	}
+	return strings.ReplaceAll(text, "m0s", "m")
+}
+
+// failingIndex fails one query, after the given number of successful queries.
+type failingIndex struct {
+	traffic
+	successes int
+}
+
+func (f *failingIndex) SeqBefore(ctx context.Context, t time.Time) (uint64, error) {
+	f.successes--
+	if f.successes == -1 {
+		return 0, io.ErrClosedPipe
+	}
+	return f.traffic.SeqBefore(ctx, t)
+}
+
+func TestFailedQueryIsReported(t *testing.T) {
+	extent := stream.Extent{From: ago(240), To: end, First: 1, Last: 14_400_000, Messages: 14_400_000}
+	for successes := range 5 {
+		_, err := Choose(t.Context(), &failingIndex{newTraffic(10, even), successes}, extent, Request{From: ago(5), Budget: 1e6, Zone: time.UTC})
+		require.ErrorIs(t, err, io.ErrClosedPipe, successes)
+	}
+	_, err := Search(t.Context(), hoursAgo(5, 0), 0, func(context.Context, timetext.TimeRange) (time.Time, error) { return end, io.ErrClosedPipe })
+	require.ErrorIs(t, err, io.ErrClosedPipe)
 }
