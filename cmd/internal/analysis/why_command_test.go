@@ -12,6 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/why"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 // Each type of cause has its own wording, and the advice depends on which causes were found.
@@ -127,4 +128,11 @@ func TestWhySaysWhichChatsHaveNoOutcomeYet(t *testing.T) {
 	require.Contains(t, text.String(), "Chats that were active after 2026-03-10 09:20 JST are not included")
 	require.NoError(t, result.writeJSON(&document))
 	require.Contains(t, document.String(), `"excluded_after": "2026-03-10T09:20:00+09:00"`)
+}
+
+func TestNoCasesErrorForAChatLogPointsToItsColumns(t *testing.T) {
+	question, err := why.Lookup("Fallback rate")
+	require.NoError(t, err)
+	require.EqualError(t, noCasesError(question, &report.ChatLog{Columns: []string{"fallback"}}),
+		"found no bot messages to analyze; check that the right columns were recognized")
 }

@@ -1,0 +1,89 @@
+package analysis
+
+import (
+	"html"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
+	"strings"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+func TestReportSourceDescribesTheFile(t *testing.T) {
+	enterExampleDir(t)
+	read := func(name string) (*eventInput, *report.Events) {
+		in := inputWithBudget(t, defaultBudget, name)
+		t.Cleanup(in.close)
+		require.NoError(t, in.file.Open(t.Context()))
+		source := in.reportSource(readOptions{})
+		_, err := source.Run(t.Context(), collectors.New(source.Config))
+		require.NoError(t, err)
+		require.True(t, source.FromFile)
+		require.False(t, source.SinglePass)
+		return in, source
+	}
+	_, source := read("flawed.ndjson")
+	_, warnings := source.Notes()
+	require.Len(t, warnings, 2, "one about a missing time, and one about rejected events")
+
+	in, source := read("pairs.csv")
+	about, warnings := source.Notes()
+	require.Equal(t, in.file.Log.Summary.Lines(), about)
+	require.Equal(t, in.file.Log.Summary.Warnings, warnings)
+	require.Equal(t, &report.ChatLog{NoUsers: true, AlwaysAnswered: true, RowsAreChats: true, Columns: []string{"time", "question", "answer"}}, source.ChatLog)
+
+	require.True(t, inputWithBudget(t, defaultBudget, "-").reportSource(readOptions{}).SinglePass)
+}
+
+func TestHTMLReportSuggestsWhyUnlessItReadsAPipe(t *testing.T) {
+	enterExampleDir(t)
+	const command = "report --format=html --from=2025-12-03 --to=2025-12-03 --channel=web "
+	suggestion := regexp.MustCompile(`bot-exporter why [^<"]*`)
+	page := runLine(t, command+"release.ndjson")
+	require.Positive(t, strings.Count(page, "<svg"), "charts")
+	require.Equal(t, "bot-exporter why 'Fallback rate' --bot=shop --channel=web --to=2025-12-03T11:58:02Z --events=DIR/release.ndjson",
+		html.UnescapeString(suggestion.FindString(page)))
+	require.Empty(t, suggestion.FindString(runLine(t, command+"- < release.ndjson")))
+}
+
+func TestReportOfANewInstallationCoversItsFirstDays(t *testing.T) {
+	now := time.Now().UTC()
+	command := "report --nats.url=" + serveEvents(t, turnLines(now, "/v1 shop web a", "", "")).URL()
+	require.Equal(t, "! bot-exporter: last week has no data, so the report covers the days since "+now.Format(time.DateOnly)+"\n",
+		runLine(t, command+" | grep ^$"))
+	require.Regexp(t, "^exit code 1: ", runLine(t, command+" --from=2025-12 --to=2025-12"))
+}
+
+func TestReportQueriesPrometheusWithTheSelector(t *testing.T) {
+	enterExampleDir(t)
+	var query atomic.Value
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		query.Store(r.FormValue("query"))
+		w.WriteHeader(http.StatusForbidden)
+	}))
+	defer server.Close()
+	command := "report --prometheus.url=" + server.URL + " --nats.url=" + serveEvents(t, "").URL()
+	require.NotContains(t, runLine(t, command+` --prometheus.selector=job="a"`), "NATS")
+	require.Contains(t, query.Load(), `job="a"`)
+	require.Equal(t, "exit code 2: cannot use both a file and --prometheus.url; choose one data source\n", runLine(t, command+" three.ndjson"))
+	require.Regexp(t, "^exit code 2: .*missing.yml", runLine(t, command+" --prometheus.config.file=missing.yml"))
+
+	flags := PrometheusFlags{URL: server.URL, Selector: `job="a"`}
+	require.NoError(t, flags.CheckSelector())
+	source, err := flags.Source()
+	require.NoError(t, err)
+	want := promql.Rules(`job="a"`)
+	require.Equal(t, want, source.Writer)
+	want.Replicas = []string{"instance", "pod"}
+	require.Equal(t, want, source.Merged)
+	flags.Selector = "job="
+	require.ErrorContains(t, flags.CheckSelector(), "invalid --prometheus.selector: ")
+}
