@@ -46,6 +46,7 @@ func TestFollowUpCommandKeepsTheInputAndTheSettings(t *testing.T) {
 			require.NoError(t, err)
 			in, err := flags.newInput(cli.Stdio{Err: io.Discard}, "test")
 			require.NoError(t, err)
+			require.EqualValues(t, 1_000_000, in.budget, "the documented default of --max-events")
 			want := cli.SuggestedProgram() + " verdict --bot=shop" + strings.ReplaceAll(c.want, "DIR", dir)
 			next := flags.newFollowUp(&in, readResult{})
 			require.Equal(t, want, next.command("shop", "verdict"))

@@ -139,3 +139,11 @@ func TestSegmentPerChatIsReported(t *testing.T) {
 	require.Len(t, mistakes, 1)
 	require.Contains(t, mistakes[0], "data.segment has 21 different values in 21 chats")
 }
+
+func TestDistinctValuesAreLimited(t *testing.T) {
+	var v distinctValues
+	for i := range 1001 {
+		v.add(fmt.Sprint(i))
+	}
+	require.Equal(t, [2]int{1000, 1001}, [2]int{len(v.values), v.total})
+}

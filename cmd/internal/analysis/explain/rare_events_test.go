@@ -9,6 +9,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
 // The test covers events that arrive out of order, corrected ratings, failures and evictions.
@@ -80,4 +82,15 @@ func TestImplausibleStoredTimeAndMissingEventTimeAreExplained(t *testing.T) {
 	_, mistakes := explainer.Summary()
 	require.Len(t, mistakes, 1)
 	require.Contains(t, mistakes[0], "no time attribute in 1 of 2 events")
+}
+
+func TestEventsOfAgentsAndChecksNameTheirSubject(t *testing.T) {
+	for text, want := range map[string]string{
+		`agent.finished "agent":{"id":"faq"},"result":"failed"`: "agent faq finished with result failed",
+		`evaluation.given "evaluator":"judge","label":"ok"`:     "evaluated by judge",
+	} {
+		var got phrases
+		got.event(&session.Fact{Event: &scenario.Read(t, "08:00:00 shop web c "+text)[0].Event})
+		require.Equal(t, phrases{want}, got)
+	}
 }
