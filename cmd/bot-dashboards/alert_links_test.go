@@ -25,6 +25,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/dashboards/grafanatest"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -269,15 +270,15 @@ func (b browser) alertLink(t *testing.T, title string, alert v1.Alert) string {
 	t.Helper()
 	board := b.dashboard(t, "bot-overview")
 	p := &board.Panels[slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == title })]
-	s := renderer{t: t, board: board}
-	table := s.tableOf(p, func(expr string) prom.Vector {
+	s := grafanatest.Renderer{T: t, Board: board}
+	table := s.TableOf(p, func(expr string) prom.Vector {
 		return instantQuery(t, b.api, dashboards.View{Range: oneDay, Step: time.Hour, End: b.now}.Fill(expr), b.now)
 	})
-	rows := slices.DeleteFunc(table.rows, func(row map[string]any) bool {
+	rows := slices.DeleteFunc(table.Rows, func(row map[string]any) bool {
 		return row["Alert"] != string(alert.Labels["alertname"]) || row["Bot"] != string(alert.Labels["bot"])
 	})
 	require.Len(t, rows, 1, "%s must have one row for an incident, however many rules fire", title)
-	link := s.resolveLink(p, styleOf(p, "", "Alert").links[0], "Alert", rows[0])
+	link := s.ResolveLink(p, grafanatest.StyleOf(p, "", "Alert").Links[0], "Alert", rows[0])
 	return link[strings.Index(link, "/d/"):]
 }
 
@@ -373,11 +374,11 @@ func (b browser) lines(t *testing.T, p *dashboards.Panel, selected map[string]st
 	first, last := shown.Points()
 	var lines []line
 	for _, q := range p.Queries() {
-		expr := selectValues(shown, q.Expr, selected)
+		expr := grafanatest.SelectValues(shown, q.Expr, selected)
 		result, _, _, err := b.api.QueryRange(t.Context(), expr, v1.Range{Start: first, End: last, Step: shown.Step})
 		require.NoError(t, err, expr)
 		for _, s := range result.(model.Matrix) {
-			l := line{name: strings.ReplaceAll(fillLegend(*q.LegendFormat, labelsOfMetric(s.Metric)), "${compare:text}", lastWeekLine)}
+			l := line{name: strings.ReplaceAll(grafanatest.FillLegend(*q.LegendFormat, labelsOfMetric(s.Metric)), "${compare:text}", lastWeekLine)}
 			if point := s.Values[0]; point.Timestamp.Time().Equal(first) {
 				l.first = float64(point.Value)
 			}

@@ -36,10 +36,9 @@ func botTableRows(t *testing.T, past promtest.History) (rows []botRow, text stri
 	all, err := botTableDashboards()
 	require.NoError(t, err)
 	board := all[slices.IndexFunc(all, func(d dashboards.Dashboard) bool { return d.UID == "bot-overview" })]
-	s := renderer{t: t, out: &strings.Builder{}, board: board, past: past, end: botTableEnd}
+	s := newRenderer(t, board, past, botTableEnd)
 	i := slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == "Bots and channels in the last hour" })
-	s.table(&board.Panels[i])
-	text = palette.Replace(s.out.String())
+	text = palette.Replace(s.RenderTable(&board.Panels[i]))
 	var headings []string
 	for line := range strings.Lines(text) {
 		cells := strings.Split(strings.TrimSpace(line), " | ")

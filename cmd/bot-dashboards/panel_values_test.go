@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/dashboards/grafanatest"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -54,14 +55,14 @@ func TestPanelValuesMatchGoldenFile(t *testing.T) {
 	all, err := dashboards.All(cfg)
 	require.NoError(t, err)
 	for _, d := range all {
-		renderDashboard(t, &text, d, past, end, seen)
+		newRenderer(t, d, past, end).Render(&text, seen)
 	}
 	bad := badDayHistory(end)
 	for _, d := range all {
 		if d.Title == "Exporter health" || d.UID == "bot-llm" {
 			d.Panels = slices.DeleteFunc(slices.Clone(d.Panels), func(p dashboards.Panel) bool { return d.UID == "bot-llm" && *p.Title != "LLM cost" })
 			text.WriteString("On a bad day:\n")
-			renderDashboard(t, &text, d, bad, end, seen)
+			newRenderer(t, d, bad, end).Render(&text, seen)
 		}
 	}
 	assertVariablesSelectOneBot(t, all, bad, end)
@@ -72,7 +73,7 @@ func TestPanelValuesMatchGoldenFile(t *testing.T) {
 			series[i].Metric = labels.NewBuilder(series[i].Metric).Set(model.MetricNameLabel, r.Name).Labels()
 		}
 		past = append(past, series...)
-		if values := formatVector(past.At(t, r.Name, end), func(base labels.Labels, v float64) string {
+		if values := grafanatest.FormatVector(past.At(t, r.Name, end), func(base labels.Labels, v float64) string {
 			return fmt.Sprintf("%s: %.4g", labelValuesOf(base), math.Round(1e6*v)/1e6)
 		}); values != "" {
 			fmt.Fprintf(&text, "%s\n\t%s\n", r.Name, values)
@@ -115,20 +116,6 @@ func firingAlertSeries(end time.Time, bot string) (past promtest.History) {
 		}
 	}
 	return past
-}
-
-// formatVector formats a query result in sorted order. If there are more than 12 samples, it lists
-// the first 12 and the total number.
-func formatVector(result prom.Vector, format func(sampleLabels labels.Labels, v float64) string) string {
-	var list []string
-	for _, s := range result {
-		list = append(list, format(s.Metric, s.F))
-	}
-	slices.Sort(list)
-	if n := len(list); n > 12 {
-		list = append(list[:12], fmt.Sprintf("%d in total", n))
-	}
-	return strings.Join(list, ", ")
 }
 
 func labelValuesOf(sampleLabels labels.Labels) string {
@@ -187,10 +174,10 @@ func assertVariablesSelectOneBot(t *testing.T, all []dashboards.Dashboard, whole
 	for _, d := range all {
 		for _, p := range d.Panels {
 			for _, q := range p.Queries() {
-				if text := selectValues(view, q.Expr, map[string]string{"bot": "shop1", "channel": "web"}); text != view.Fill(q.Expr) {
+				if text := grafanatest.SelectValues(view, q.Expr, map[string]string{"bot": "shop1", "channel": "web"}); text != view.Fill(q.Expr) {
 					at := lastCompleteStep(q.Expr, end)
 					want := alone.At(t, view.Fill(q.Expr), at)
-					assert.Equal(t, formatVector(want, exact), formatVector(whole.At(t, text, at), exact), "%s: %s: %s", d.Title, *p.Title, text)
+					assert.Equal(t, grafanatest.FormatVector(want, exact), grafanatest.FormatVector(whole.At(t, text, at), exact), "%s: %s: %s", d.Title, *p.Title, text)
 					shown += len(want)
 				}
 			}
@@ -208,11 +195,32 @@ func TestSuccessRateIsUnknownWithoutFinishedRuns(t *testing.T) {
 		past.Load(t, window/2, series+" _ 0 10")
 	}
 	board, table := dashboardPanel(t, "bot-agents", "Most frequently triggered")
-	s := renderer{t: t, board: board, past: past, end: time.Unix(0, 0).Add(window)}
-	style := styleOf(table, "", "Success rate")
+	s := newRenderer(t, board, past, time.Unix(0, 0).Add(window))
+	style := grafanatest.StyleOf(table, "", "Success rate")
 	shown := map[any]string{}
-	for _, row := range s.tableOf(table, s.query).rows {
-		shown[row["Agent or workflow"]] = style.format(row["Success rate"])
+	for _, row := range s.TableOf(table, s.Query).Rows {
+		shown[row["Agent or workflow"]] = style.Format(row["Success rate"])
 	}
 	require.Equal(t, map[any]string{"unfinished": "–", "failing": "0.0 %"}, shown)
+}
+
+// lastCompleteStep returns the time at which a query covers the data up to end.
+func lastCompleteStep(expr string, end time.Time) time.Time {
+	if strings.Contains(expr, promql.NextStep) {
+		return end.Add(-view.Step)
+	}
+	return end
+}
+
+// newRenderer returns a renderer that evaluates queries with "All" selected in every variable. It also
+// checks that each query returns nothing if there is no data.
+func newRenderer(t *testing.T, board dashboards.Dashboard, past promtest.History, end time.Time) *grafanatest.Renderer {
+	query := func(expr string) prom.Vector {
+		t.Helper()
+		at := lastCompleteStep(expr, end)
+		expr = view.Fill(expr)
+		require.Empty(t, promtest.History{}.At(t, expr, end), "the query returns a result without any data")
+		return past.At(t, expr, at)
+	}
+	return &grafanatest.Renderer{T: t, Board: board, Query: query, End: end}
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/dashboards/grafanatest"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -132,18 +133,18 @@ func TestSegmentTableShowsTheBrokenTenantFirst(t *testing.T) {
 	board, table := dashboardPanel(t, "bot-segments", segmentTable)
 
 	// shown returns the table's rows for the selected values of the variables.
-	shown := func(selected map[string]string) grid {
-		s := renderer{t: t, board: board}
-		return s.tableOf(table, func(expr string) prom.Vector {
-			return instantQuery(t, api, selectValues(view, expr, selected), scenarioEnd)
+	shown := func(selected map[string]string) grafanatest.Grid {
+		s := grafanatest.Renderer{T: t, Board: board}
+		return s.TableOf(table, func(expr string) prom.Vector {
+			return instantQuery(t, api, grafanatest.SelectValues(view, expr, selected), scenarioEnd)
 		})
 	}
-	lines := func(g grid) (list []string) {
-		for _, row := range g.rows {
+	lines := func(g grafanatest.Grid) (list []string) {
+		for _, row := range g.Rows {
 			var cells []string
 			for _, c := range []string{"Segment", "Chats", "Escalation rate", "Abandonment rate", "CSAT", "Votes", "Cost", "Currency"} {
-				style := styleOf(table, "", c)
-				cells = append(cells, style.format(row[c]))
+				style := grafanatest.StyleOf(table, "", c)
+				cells = append(cells, style.Format(row[c]))
 			}
 			list = append(list, strings.Join(cells, " | "))
 		}
@@ -151,9 +152,9 @@ func TestSegmentTableShowsTheBrokenTenantFirst(t *testing.T) {
 	}
 
 	all := shown(nil)
-	require.Len(t, all.rows, 21, "expected one row for each segment, and one more for a second currency")
+	require.Len(t, all.Rows, 21, "expected one row for each segment, and one more for a second currency")
 	assert.Equal(t, broken+" | 44 | 45.0 % | 20.0 % | 2.25 | 4 | 11.00 | USD", lines(all)[0])
-	assert.InDelta(t, (26+30*0.3)/(40+30), all.rows[0]["Not contained (adj.)"], 0.001)
+	assert.InDelta(t, (26+30*0.3)/(40+30), all.Rows[0]["Not contained (adj.)"], 0.001)
 	assert.Subset(t, lines(all), []string{
 		"007 | 100 | 15.0 % | 5.0 % | 4.50 | 2 | 25.00 | EUR", "007 | 100 | 15.0 % | 5.0 % | 4.50 | 2 | 25.00 | USD",
 		"tenant-1 | 3000 | 20.0 % | 10.0 % | – | – | – | –", "(all others) | 11 | 18.2 % | 9.1 % | – | – | – | –",
@@ -162,13 +163,13 @@ func TestSegmentTableShowsTheBrokenTenantFirst(t *testing.T) {
 		"half of two | 2 | 0.0 % | 50.0 % | – | – | – | –", "one of one | 1 | 100.0 % | 0.0 % | – | – | – | –",
 	}, "tiny segments must come last")
 
-	for _, row := range all.rows {
+	for _, row := range all.Rows {
 		t.Run(fmt.Sprint("link of ", row["Segment"]), func(t *testing.T) {
-			link := (&renderer{board: board}).resolveLink(table, styleOf(table, "", "Segment").links[0], "Segment", row)
+			link := (&grafanatest.Renderer{T: t, Board: board}).ResolveLink(table, grafanatest.StyleOf(table, "", "Segment").Links[0], "Segment", row)
 			_, parameter, _ := strings.Cut(link, "&var-segment=")
 			name, err := url.PathUnescape(parameter)
 			require.NoError(t, err)
-			selected := shown(map[string]string{"segment": name}).rows
+			selected := shown(map[string]string{"segment": name}).Rows
 			require.NotEmpty(t, selected)
 			for _, other := range selected {
 				assert.Equal(t, row["Segment"], other["Segment"])
@@ -200,9 +201,9 @@ func TestDashboardAndReportRankSegmentsAlike(t *testing.T) {
 	api := startPrometheus(t, program, dir, data).api(t)
 
 	board, table := dashboardPanel(t, "bot-segments", segmentTable)
-	s := renderer{t: t, board: board}
+	s := grafanatest.Renderer{T: t, Board: board}
 	var shown []string
-	for _, row := range s.tableOf(table, func(expr string) prom.Vector { return instantQuery(t, api, view.Fill(expr), scenarioEnd) }).rows {
+	for _, row := range s.TableOf(table, func(expr string) prom.Vector { return instantQuery(t, api, view.Fill(expr), scenarioEnd) }).Rows {
 		shown = append(shown, row["Segment"].(string))
 	}
 
@@ -246,8 +247,8 @@ func TestSegmentTableRanksABrokenSegmentFirstAtAnySize(t *testing.T) {
 					}
 					add(fmt.Sprint("healthy-", i), chats, failed)
 				}
-				s := renderer{t: t, board: board, past: past, end: time.Unix(0, 0).Add(window)}
-				assert.Equal(t, "broken", s.tableOf(table, s.query).rows[0]["Segment"], "seed %d", seed)
+				s := newRenderer(t, board, past, time.Unix(0, 0).Add(window))
+				assert.Equal(t, "broken", s.TableOf(table, s.Query).Rows[0]["Segment"], "seed %d", seed)
 			}
 		})
 	}

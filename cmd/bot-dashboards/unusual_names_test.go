@@ -15,6 +15,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/dashboards/grafanatest"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -33,7 +34,7 @@ func queriesOf(d dashboards.Dashboard) (list []string) {
 		list = append(list, *a.Expr)
 	}
 	for _, v := range d.Classic.Templating.List {
-		if m := labelValues.FindStringSubmatch(*v.Query.String); m != nil {
+		if m := grafanatest.LabelValues.FindStringSubmatch(*v.Query.String); m != nil {
 			list = append(list, m[1])
 		}
 	}
@@ -76,7 +77,7 @@ func TestEveryVariableSelectsUnusualNames(t *testing.T) {
 					continue
 				}
 				for _, expr := range queriesOf(d) {
-					selected := selectValues(view, expr, map[string]string{v.Name: name})
+					selected := grafanatest.SelectValues(view, expr, map[string]string{v.Name: name})
 					if selected == view.Fill(expr) {
 						continue
 					}
@@ -106,17 +107,17 @@ func TestEveryKeyColumnShowsAndLinksUnusualNames(t *testing.T) {
 				continue
 			}
 			for _, name := range unusualNames {
-				s := renderer{t: t, board: d}
-				table := s.tableOf(p, func(expr string) prom.Vector { return seriesNamed(t, expr, name) })
-				require.Len(t, table.rows, 1, "%s: %s", d.UID, *p.Title)
-				for _, column := range table.columns {
-					style := styleOf(p, "", column)
-					if table.rows[0][column] == name && !style.hidden && column != "Runbook" {
-						assert.Equal(t, name, style.format(name), "%s: %s: %s", d.UID, *p.Title, column)
+				s := grafanatest.Renderer{T: t, Board: d}
+				table := s.TableOf(p, func(expr string) prom.Vector { return seriesNamed(t, expr, name) })
+				require.Len(t, table.Rows, 1, "%s: %s", d.UID, *p.Title)
+				for _, column := range table.Columns {
+					style := grafanatest.StyleOf(p, "", column)
+					if table.Rows[0][column] == name && !style.Hidden && column != "Runbook" {
+						assert.Equal(t, name, style.Format(name), "%s: %s: %s", d.UID, *p.Title, column)
 						cells++
 					}
-					for _, link := range style.links {
-						for _, m := range linkVariable.FindAllStringSubmatch(s.resolveLink(p, link, column, table.rows[0]), -1) {
+					for _, link := range style.Links {
+						for _, m := range linkVariable.FindAllStringSubmatch(s.ResolveLink(p, link, column, table.Rows[0]), -1) {
 							selected, err := url.QueryUnescape(m[1])
 							require.NoError(t, err)
 							assert.Equal(t, name, selected, "%s: %s: link of %s", d.UID, *p.Title, column)

@@ -1,4 +1,4 @@
-package main
+package grafanatest
 
 import (
 	"cmp"
@@ -19,42 +19,50 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards"
 )
 
-// grid is the table that one Grafana transformation passes to the next.
-type grid struct {
-	columns []string
-	rows    []map[string]any // keyed by column; a cell is a number, a string or nil
+// Grid is the table that one Grafana transformation passes to the next.
+type Grid struct {
+	Columns []string
+	Rows    []map[string]any // keyed by column; a cell is a number, a string or nil
 }
 
 // table runs a panel's queries, applies its transformations and writes the resulting table.
-func (s *renderer) table(p *dashboards.Panel) {
-	s.t.Helper()
-	s.writeGrid(p, s.tableOf(p, s.query))
+func (s *Renderer) table(p *dashboards.Panel) {
+	s.T.Helper()
+	s.writeGrid(p, s.TableOf(p, s.Query))
 }
 
-// tableOf returns a panel's table, for which it evaluates the queries with the given function.
-func (s *renderer) tableOf(p *dashboards.Panel, query func(expr string) prom.Vector) grid {
-	s.t.Helper()
+// RenderTable returns a panel's table as text.
+func (s *Renderer) RenderTable(p *dashboards.Panel) string {
+	s.T.Helper()
+	s.out = &strings.Builder{}
+	s.table(p)
+	return s.out.String()
+}
+
+// TableOf returns a panel's table, for which it evaluates the queries with the given function.
+func (s *Renderer) TableOf(p *dashboards.Panel, query func(expr string) prom.Vector) Grid {
+	s.T.Helper()
 	source := p
 	if shared, ok := p.Targets[0].(datasource.Dataquery); ok {
-		source = &s.board.Panels[slices.IndexFunc(s.board.Panels, func(p dashboards.Panel) bool { return *p.Id == shared.PanelId })]
+		source = &s.Board.Panels[slices.IndexFunc(s.Board.Panels, func(p dashboards.Panel) bool { return *p.Id == shared.PanelId })]
 	}
-	var results []grid
+	var results []Grid
 	for _, q := range source.Queries() {
 		value := "Value #" + *q.RefId
 		if len(source.Queries()) == 1 {
 			value = "Value"
 		}
-		var g grid
+		var g Grid
 		for _, found := range query(q.Expr) {
 			line := map[string]any{"Time": "now", value: found.F}
 			found.Metric.Range(func(l labels.Label) { line[l.Name] = l.Value })
 			if q.Format == nil { // a series becomes a column with the name of its legend
-				line = map[string]any{"Time": "now", fillLegend(*q.LegendFormat, found.Metric): found.F}
+				line = map[string]any{"Time": "now", FillLegend(*q.LegendFormat, found.Metric): found.F}
 			}
-			g.rows = append(g.rows, line)
-			g.columns = append(g.columns, slices.Sorted(maps.Keys(line))...)
+			g.Rows = append(g.Rows, line)
+			g.Columns = append(g.Columns, slices.Sorted(maps.Keys(line))...)
 		}
-		if len(g.rows) > 0 { // Grafana drops empty results
+		if len(g.Rows) > 0 { // Grafana drops empty results
 			results = append(results, g)
 		}
 	}
@@ -62,12 +70,12 @@ func (s *renderer) tableOf(p *dashboards.Panel, query func(expr string) prom.Vec
 	for _, tr := range p.Transformations {
 		var o transformation
 		text, err := json.Marshal(tr.Options)
-		require.NoError(s.t, err)
-		require.NoError(s.t, json.Unmarshal(text, &o), "%s", text)
+		require.NoError(s.T, err)
+		require.NoError(s.T, json.Unmarshal(text, &o), "%s", text)
 		g.transform(tr.Id, o)
 	}
 	if p.Type != "table" { // other panels show only numbers
-		g.columns = slices.DeleteFunc(g.columns, func(c string) bool { return c == "Time" })
+		g.Columns = slices.DeleteFunc(g.Columns, func(c string) bool { return c == "Time" })
 	}
 	if o, ok := p.Options.(*table.Options); ok {
 		for _, by := range slices.Backward(o.SortBy) {
@@ -76,45 +84,45 @@ func (s *renderer) tableOf(p *dashboards.Panel, query func(expr string) prom.Vec
 	}
 	if o, ok := p.Options.(*bargauge.Options); ok { // a bar gauge shows either one bar per table row or only the last row
 		if o.ReduceOptions.Values != nil && *o.ReduceOptions.Values {
-			g.rows = g.rows[:min(len(g.rows), int(*o.ReduceOptions.Limit))]
+			g.Rows = g.Rows[:min(len(g.Rows), int(*o.ReduceOptions.Limit))]
 		} else {
-			g.rows = g.rows[max(0, len(g.rows)-1):]
+			g.Rows = g.Rows[max(0, len(g.Rows)-1):]
 		}
 	}
 	return g
 }
 
-func (s *renderer) writeGrid(p *dashboards.Panel, g grid) {
-	if len(g.rows) == 0 {
+func (s *Renderer) writeGrid(p *dashboards.Panel, g Grid) {
+	if len(g.Rows) == 0 {
 		return
 	}
 	var links []string
-	panelStyle := styleOf(p, "", "")
-	heads, lines := []string{}, make([][]string, min(len(g.rows), 24))
-	for _, c := range g.columns {
-		l := styleOf(p, "", c)
+	panelStyle := StyleOf(p, "", "")
+	heads, lines := []string{}, make([][]string, min(len(g.Rows), 24))
+	for _, c := range g.Columns {
+		l := StyleOf(p, "", c)
 		head := cmp.Or(l.name, c) + l.limits()
-		if l.hidden {
+		if l.Hidden {
 			head = "hidden: " + head
 		} else if l.color != "" {
 			head += " " + l.color
 		}
 		heads = append(heads, head)
 		for i := range lines {
-			lines[i] = append(lines[i], l.format(g.rows[i][c]))
+			lines[i] = append(lines[i], l.Format(g.Rows[i][c]))
 		}
-		if slices.Equal(l.links, panelStyle.links) {
+		if slices.Equal(l.Links, panelStyle.Links) {
 			continue
 		}
-		for _, to := range l.links {
-			links = append(links, c+": "+s.resolveLink(p, to, c, g.rows[0]))
+		for _, to := range l.Links {
+			links = append(links, c+": "+s.ResolveLink(p, to, c, g.Rows[0]))
 		}
 	}
 	for _, line := range append([][]string{heads}, lines...) {
 		fmt.Fprintf(s.out, "\t%s\n", strings.Join(line, " | "))
 	}
-	if len(lines) < len(g.rows) {
-		fmt.Fprintf(s.out, "\t%d rows in total\n", len(g.rows))
+	if len(lines) < len(g.Rows) {
+		fmt.Fprintf(s.out, "\t%d rows in total\n", len(g.Rows))
 	}
 	for _, to := range links {
 		fmt.Fprintf(s.out, "\tclick %s\n", to)
@@ -123,16 +131,16 @@ func (s *renderer) writeGrid(p *dashboards.Panel, g grid) {
 
 // mergeResults emulates Grafana's merge transformation. It joins rows that agree in all shared
 // columns, so a row without labels joins every other row.
-func mergeResults(results []grid) (g grid) {
+func mergeResults(results []Grid) (g Grid) {
 	for _, r := range results {
-		for _, c := range r.columns {
-			if !slices.Contains(g.columns, c) {
-				g.columns = append(g.columns, c)
+		for _, c := range r.Columns {
+			if !slices.Contains(g.Columns, c) {
+				g.Columns = append(g.Columns, c)
 			}
 		}
-		for _, line := range r.rows {
+		for _, line := range r.Rows {
 			found := false
-			for _, existing := range g.rows {
+			for _, existing := range g.Rows {
 				fits := true
 				for c, v := range line {
 					fits = fits && (existing[c] == nil || existing[c] == v)
@@ -145,11 +153,11 @@ func mergeResults(results []grid) (g grid) {
 				}
 			}
 			if !found {
-				g.rows = append(g.rows, line)
+				g.Rows = append(g.Rows, line)
 			}
 		}
 	}
-	slices.SortStableFunc(g.rows, func(a, b map[string]any) int { return cmp.Compare(keyOf(a), keyOf(b)) })
+	slices.SortStableFunc(g.Rows, func(a, b map[string]any) int { return cmp.Compare(keyOf(a), keyOf(b)) })
 	return g
 }
 
@@ -181,16 +189,16 @@ type transformation struct {
 	RowField, ColumnField, ValueField string
 }
 
-func (g *grid) transform(id string, o transformation) {
+func (g *Grid) transform(id string, o transformation) {
 	switch id {
 	case "calculateField":
-		for _, line := range g.rows {
+		for _, line := range g.Rows {
 			if v := o.calculated(line); !math.IsNaN(v) {
 				line[o.Alias] = v
 			}
 		}
-		if slices.Contains(g.columns, o.Binary.Left) && slices.Contains(g.columns, o.Binary.Right) {
-			g.columns = append(g.columns, o.Alias)
+		if slices.Contains(g.Columns, o.Binary.Left) && slices.Contains(g.Columns, o.Binary.Right) {
+			g.Columns = append(g.Columns, o.Alias)
 		}
 	case "sortBy":
 		g.sort(o.Sort[0].Field, o.Sort[0].Desc)
@@ -199,12 +207,12 @@ func (g *grid) transform(id string, o transformation) {
 	case "groupingToMatrix":
 		g.matrix(o)
 	case "organize":
-		g.columns = slices.DeleteFunc(g.columns, func(name string) bool { return o.ExcludeByName[name] })
-		slices.SortStableFunc(g.columns, func(a, b string) int { return cmp.Compare(o.IndexByName[a], o.IndexByName[b]) })
-		for i, name := range g.columns {
-			g.columns[i] = cmp.Or(o.RenameByName[name], name)
-			for _, line := range g.rows {
-				line[g.columns[i]] = line[name]
+		g.Columns = slices.DeleteFunc(g.Columns, func(name string) bool { return o.ExcludeByName[name] })
+		slices.SortStableFunc(g.Columns, func(a, b string) int { return cmp.Compare(o.IndexByName[a], o.IndexByName[b]) })
+		for i, name := range g.Columns {
+			g.Columns[i] = cmp.Or(o.RenameByName[name], name)
+			for _, line := range g.Rows {
+				line[g.Columns[i]] = line[name]
 			}
 		}
 	}
@@ -223,8 +231,8 @@ func (o *transformation) calculated(line map[string]any) float64 {
 }
 
 // sort sorts the rows by a column and puts rows without a value last.
-func (g *grid) sort(name string, desc bool) {
-	slices.SortStableFunc(g.rows, func(a, b map[string]any) int {
+func (g *Grid) sort(name string, desc bool) {
+	slices.SortStableFunc(g.Rows, func(a, b map[string]any) int {
 		if a[name] == nil || b[name] == nil {
 			return cmp.Compare(fmt.Sprint(a[name] == nil), fmt.Sprint(b[name] == nil))
 		}
@@ -236,16 +244,16 @@ func (g *grid) sort(name string, desc bool) {
 	})
 }
 
-func (g *grid) group(o transformation) {
+func (g *Grid) group(o transformation) {
 	var fields map[string]struct {
 		Aggregations []string
 		Operation    string
 	}
-	_ = json.Unmarshal(o.Fields, &fields) // cannot fail, because renderer.table has just marshaled this JSON
+	_ = json.Unmarshal(o.Fields, &fields) // cannot fail, because TableOf has just marshaled this JSON
 	groups := map[string]map[string]any{}
 	var lines []map[string]any
-	g.columns = nil
-	for _, line := range g.rows {
+	g.Columns = nil
+	for _, line := range g.Rows {
 		key := ""
 		for name, f := range fields {
 			if f.Operation == "groupby" && line[name] != nil {
@@ -267,38 +275,38 @@ func (g *grid) group(o transformation) {
 			}
 			to, v := name+" ("+f.Aggregations[0]+")", line[name]
 			if sum, ok := into[to].(float64); ok { // the only aggregation that our panels use
-				v = sum + v.(float64)
+				v = sum + numberIn(line, name)
 			}
 			into[to] = v
 		}
 	}
-	g.rows = lines
+	g.Rows = lines
 	for name, f := range fields {
 		if f.Operation != "groupby" {
 			name += " (" + f.Aggregations[0] + ")"
 		}
-		g.columns = append(g.columns, name)
+		g.Columns = append(g.Columns, name)
 	}
-	slices.Sort(g.columns)
-	slices.Reverse(g.columns) // put the label columns before Value
-	g.columns = slices.DeleteFunc(g.columns, func(c string) bool { return c == "Time" })
+	slices.Sort(g.Columns)
+	slices.Reverse(g.Columns) // put the label columns before Value
+	g.Columns = slices.DeleteFunc(g.Columns, func(c string) bool { return c == "Time" })
 }
 
-func (g *grid) matrix(o transformation) {
+func (g *Grid) matrix(o transformation) {
 	first := o.RowField + `\` + o.ColumnField
 	byRow := map[any]map[string]any{}
 	var lines []map[string]any
-	g.columns = []string{first}
-	for _, line := range g.rows {
+	g.Columns = []string{first}
+	for _, line := range g.Rows {
 		row, column := line[o.RowField], fmt.Sprint(line[o.ColumnField])
 		if byRow[row] == nil {
 			byRow[row] = map[string]any{first: row}
 			lines = append(lines, byRow[row])
 		}
-		if !slices.Contains(g.columns, column) {
-			g.columns = append(g.columns, column)
+		if !slices.Contains(g.Columns, column) {
+			g.Columns = append(g.Columns, column)
 		}
 		byRow[row][column] = line[o.ValueField]
 	}
-	g.rows = lines
+	g.Rows = lines
 }

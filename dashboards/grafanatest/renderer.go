@@ -1,4 +1,6 @@
-package main
+// Package grafanatest emulates how Grafana shows a dashboard, so that tests can check the values,
+// colors and links that users see without a Grafana server.
+package grafanatest
 
 import (
 	"cmp"
@@ -19,30 +21,27 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 	"github.com/prometheus/prometheus/model/labels"
 	prom "github.com/prometheus/prometheus/promql"
-	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards"
-	"github.com/bot-exporter/bot-exporter/dashboards/promql"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-// renderer renders a dashboard as text. It emulates only the Grafana features that our dashboards
+// Renderer renders a dashboard as text. It emulates only the Grafana features that our dashboards
 // use.
-type renderer struct {
-	t     *testing.T
-	out   *strings.Builder // output of the panel or section being rendered
-	board dashboards.Dashboard
-	past  promtest.History
-	end   time.Time
+type Renderer struct {
+	T     *testing.T
+	Board dashboards.Dashboard
+	Query func(expr string) prom.Vector // evaluates an expression that contains Grafana variables
+	End   time.Time                     // end of the time range
+
+	out *strings.Builder // output of the panel or section being rendered
 }
 
-// renderDashboard writes a dashboard's variables, annotations and panels. If an identical panel was
+// Render writes the dashboard's variables, annotations and panels. If an identical panel was
 // rendered before, it writes only the title.
-func renderDashboard(t *testing.T, out io.Writer, d dashboards.Dashboard, past promtest.History, end time.Time, seen map[string]bool) {
-	t.Helper()
-	s := renderer{t: t, out: &strings.Builder{}, board: d, past: past, end: end}
+func (s *Renderer) Render(out io.Writer, seen map[string]bool) {
+	s.T.Helper()
+	s.out = &strings.Builder{}
+	d := s.Board
 	fmt.Fprintf(out, "# %s, from %s to %s, refresh every %s\n", d.Title, d.Classic.Time.From, d.Classic.Time.To, *d.Classic.Refresh)
 	for _, l := range d.Classic.Links {
 		to := "all dashboards with the tag " + strings.Join(l.Tags, ", ")
@@ -57,13 +56,13 @@ func renderDashboard(t *testing.T, out io.Writer, d dashboards.Dashboard, past p
 	fmt.Fprint(out, s.out)
 	s.out = &strings.Builder{}
 	for _, m := range d.Classic.Annotations.List {
-		for _, found := range s.query(*m.Expr) {
-			when := end
+		for _, found := range s.Query(*m.Expr) {
+			when := s.End
 			if *m.UseValueForTime {
 				when = time.UnixMilli(int64(found.F)).UTC()
 			}
-			fmt.Fprintf(s.out, "\t%s at %s: %s; %s %s\n", m.Name, when.Format(time.TimeOnly), fillLegend(*m.TitleFormat, found.Metric), fillLegend(*m.TextFormat, found.Metric),
-				m.IconColor)
+			fmt.Fprintf(s.out, "\t%s at %s: %s; %s %s\n", m.Name, when.Format(time.TimeOnly),
+				FillLegend(*m.TitleFormat, found.Metric), FillLegend(*m.TextFormat, found.Metric), m.IconColor)
 		}
 	}
 	writeOnce(out, "Annotations\n", s.out, seen)
@@ -84,19 +83,9 @@ func writeOnce(out io.Writer, title string, part fmt.Stringer, seen map[string]b
 	fmt.Fprint(out, text)
 }
 
-// query evaluates an expression with "All" selected in every variable. It also checks that the
-// expression returns nothing if there is no data.
-func (s *renderer) query(expr string) prom.Vector {
-	s.t.Helper()
-	at := lastCompleteStep(expr, s.end)
-	expr = view.Fill(expr)
-	require.Empty(s.t, promtest.History{}.At(s.t, expr, s.end), "the query returns a result without any data")
-	return s.past.At(s.t, expr, at)
-}
-
-// selectValues expands a query's variables as Grafana does by default. The map holds the selected value
+// SelectValues expands a query's variables as Grafana does by default. The map holds the selected value
 // of some variables, and the others are set to "All".
-func selectValues(v dashboards.View, expr string, selected map[string]string) string {
+func SelectValues(v dashboards.View, expr string, selected map[string]string) string {
 	// Grafana does not expand variables within a value, so the values are inserted last.
 	var values []string
 	for name, value := range selected {
@@ -108,22 +97,15 @@ func selectValues(v dashboards.View, expr string, selected map[string]string) st
 	return strings.NewReplacer(values...).Replace(v.Fill(expr))
 }
 
-// lastCompleteStep returns the time at which a query covers the data up to end.
-func lastCompleteStep(expr string, end time.Time) time.Time {
-	if strings.Contains(expr, promql.NextStep) {
-		return end.Add(-view.Step)
-	}
-	return end
-}
-
-var labelValues = regexp.MustCompile(`^label_values\((.+), (\w+)\)$`)
+// LabelValues matches the query of a variable, and captures its selector and its label.
+var LabelValues = regexp.MustCompile(`^label_values\((.+), (\w+)\)$`)
 
 // variable writes a variable's options and its default selection.
-func (s *renderer) variable(v *dashboard.VariableModel) {
+func (s *Renderer) variable(v *dashboard.VariableModel) {
 	var values []string
 	query := *v.Query.String
-	if m := labelValues.FindStringSubmatch(query); m != nil {
-		for _, found := range s.query("group by (" + m[2] + ") (last_over_time(" + m[1] + "[$__range]))") {
+	if m := LabelValues.FindStringSubmatch(query); m != nil {
+		for _, found := range s.Query("group by (" + m[2] + ") (last_over_time(" + m[1] + "[$__range]))") {
 			values = append(values, found.Metric.Get(m[2]))
 		}
 	} else {
@@ -143,9 +125,9 @@ func (s *renderer) variable(v *dashboard.VariableModel) {
 	fmt.Fprintf(s.out, "%s: %s of %s\n", name, chosen, strings.Join(values, ", "))
 }
 
-func (s *renderer) panel(p *dashboards.Panel) {
-	s.t.Helper()
-	panelStyle, kind := styleOf(p, "", ""), p.Type
+func (s *Renderer) panel(p *dashboards.Panel) {
+	s.T.Helper()
+	panelStyle, kind := StyleOf(p, "", ""), p.Type
 	if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok {
 		if kind = string(*c.DrawStyle); c.Stacking != nil && *c.Stacking.Mode == common.StackingModeNormal {
 			kind = "stacked " + kind
@@ -156,15 +138,15 @@ func (s *renderer) panel(p *dashboards.Panel) {
 		s.table(p)
 	} else {
 		for _, q := range p.Queries() {
-			values := formatVector(s.query(q.Expr), func(sampleLabels labels.Labels, v float64) string {
-				name := fillLegend(*q.LegendFormat, sampleLabels)
-				l := styleOf(p, *q.RefId, name)
-				return strings.TrimSpace(cmp.Or(l.name, name) + ": " + l.format(v) + " " + l.color)
+			values := FormatVector(s.Query(q.Expr), func(sampleLabels labels.Labels, v float64) string {
+				name := FillLegend(*q.LegendFormat, sampleLabels)
+				l := StyleOf(p, *q.RefId, name)
+				return strings.TrimSpace(cmp.Or(l.name, name) + ": " + l.Format(v) + " " + l.color)
 			})
 			fmt.Fprintf(s.out, "\t%s\n", cmp.Or(values, *q.LegendFormat+": –"))
 		}
 	}
-	for _, l := range panelStyle.links {
+	for _, l := range panelStyle.Links {
 		fmt.Fprintf(s.out, "\tclick: %s\n", l)
 	}
 	fmt.Fprintf(s.out, "\twithout data: %s\n", *p.FieldConfig.Defaults.NoValue)
@@ -172,26 +154,28 @@ func (s *renderer) panel(p *dashboards.Panel) {
 
 var legendPlaceholder = regexp.MustCompile(`\{\{(\w+)\}\}`)
 
-// fillLegend replaces the {{label}} placeholders in a text.
-func fillLegend(text string, sampleLabels labels.Labels) string {
-	return legendPlaceholder.ReplaceAllStringFunc(text, func(l string) string { return sampleLabels.Get(legendPlaceholder.FindStringSubmatch(l)[1]) })
+// FillLegend replaces the {{label}} placeholders in a text.
+func FillLegend(text string, sampleLabels labels.Labels) string {
+	return legendPlaceholder.ReplaceAllStringFunc(text, func(l string) string {
+		return sampleLabels.Get(legendPlaceholder.FindStringSubmatch(l)[1])
+	})
 }
 
-// fieldStyle holds the display settings of a column or a series.
-type fieldStyle struct {
+// FieldStyle holds the display settings of a column or a series.
+type FieldStyle struct {
 	name, unit, color string
 	digits            int // decimal places; -1 for automatic
 	from, to          *float64
 	thresholds        *dashboard.ThresholdsConfig
 	mappings          []dashboard.ValueMapping
-	links             []string
-	hidden            bool
+	Links             []string
+	Hidden            bool
 }
 
-// styleOf returns the panel's default style with the overrides for one column or series applied.
-func styleOf(p *dashboards.Panel, ref, name string) fieldStyle {
+// StyleOf returns the panel's default style with the overrides for one column or series applied.
+func StyleOf(p *dashboards.Panel, ref, name string) FieldStyle {
 	d := p.FieldConfig.Defaults
-	l := fieldStyle{unit: *d.Unit, digits: -1, from: d.Min, to: d.Max, thresholds: d.Thresholds, mappings: d.Mappings}
+	l := FieldStyle{unit: *d.Unit, digits: -1, from: d.Min, to: d.Max, thresholds: d.Thresholds, mappings: d.Mappings}
 	if d.Decimals != nil {
 		l.digits = int(*d.Decimals)
 	}
@@ -199,11 +183,14 @@ func styleOf(p *dashboards.Panel, ref, name string) fieldStyle {
 		l.set(dashboard.DynamicConfigValue{Value: *d.Color})
 	}
 	for _, to := range d.Links {
-		l.links = append(l.links, to.Title+" "+*to.Url)
+		l.Links = append(l.Links, to.Title+" "+*to.Url)
 	}
 	for _, o := range p.FieldConfig.Overrides {
 		option, _ := o.Matcher.Options.(string)
-		if o.Matcher.Id == "byFrameRefID" && option == ref || o.Matcher.Id == "byName" && option == name || o.Matcher.Id == "byRegexp" && grafanaRegexp(option).MatchString(name) {
+		byRef := o.Matcher.Id == "byFrameRefID" && option == ref
+		byName := o.Matcher.Id == "byName" && option == name
+		byRegexp := o.Matcher.Id == "byRegexp" && grafanaRegexp(option).MatchString(name)
+		if byRef || byName || byRegexp {
 			for _, f := range o.Properties {
 				l.set(f)
 			}
@@ -212,7 +199,7 @@ func styleOf(p *dashboards.Panel, ref, name string) fieldStyle {
 	return l
 }
 
-func (l *fieldStyle) set(f dashboard.DynamicConfigValue) {
+func (l *FieldStyle) set(f dashboard.DynamicConfigValue) {
 	switch v := f.Value.(type) {
 	case string:
 		if f.Id == "unit" {
@@ -229,9 +216,9 @@ func (l *fieldStyle) set(f dashboard.DynamicConfigValue) {
 	case []dashboard.ValueMapping:
 		l.mappings = v
 	case []v2.DataLink:
-		l.links = nil
+		l.Links = nil
 		for _, to := range v {
-			l.links = append(l.links, to.Title+" "+to.Url)
+			l.Links = append(l.Links, to.Title+" "+to.Url)
 		}
 	default:
 		switch f.Id {
@@ -241,7 +228,7 @@ func (l *fieldStyle) set(f dashboard.DynamicConfigValue) {
 				l.digits = n
 			}
 		case "custom.hidden":
-			l.hidden = true
+			l.Hidden = true
 		}
 	}
 }
@@ -259,8 +246,8 @@ func grafanaRegexp(text string) *regexp.Regexp {
 	return regexp.MustCompile("^" + text + "$")
 }
 
-// format returns a value as it is displayed, after value mappings.
-func (l *fieldStyle) format(v any) string {
+// Format returns a value as it is displayed, after value mappings.
+func (l *FieldStyle) Format(v any) string {
 	number, ok := v.(float64)
 	text := fmt.Sprint(v)
 	if digits, err := strconv.ParseFloat(text, 64); err == nil && l.unit != "string" { // Grafana also formats a text that looks like a number
@@ -304,11 +291,11 @@ func colorOf(r dashboard.ValueMappingResult) string {
 }
 
 // formatNumber formats a number with its unit.
-func (l *fieldStyle) formatNumber(v float64) string {
+func (l *FieldStyle) formatNumber(v float64) string {
 	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "", "percent", "%").Replace(l.unit), "suffix:")
 	switch {
 	case l.unit == "s" || l.unit == "dtdurations":
-		return report.FormatValue(collectors.UnitSeconds, v)
+		return formatSeconds(v)
 	case l.unit == "percentunit":
 		return fmt.Sprintf("%.*f %%", max(1, l.digits), 100*v)
 	case strings.HasPrefix(l.unit, "date") || strings.HasPrefix(l.unit, "time:"):
@@ -321,8 +308,20 @@ func (l *fieldStyle) formatNumber(v float64) string {
 	return strings.TrimSpace(fmt.Sprintf("%.*f %s", l.digits, v, after))
 }
 
+// formatSeconds rounds a duration to seconds, or to tenths of a second if it is below a minute.
+func formatSeconds(v float64) string {
+	if math.IsNaN(v) || math.IsInf(v, 0) {
+		return "–"
+	}
+	d := time.Duration(v * float64(time.Second))
+	if d < time.Minute {
+		return d.Round(time.Second / 10).String()
+	}
+	return d.Round(time.Second).String()
+}
+
 // scale describes the fixed bounds of an axis or a bar, if any.
-func (l *fieldStyle) scale() (text string) {
+func (l *FieldStyle) scale() (text string) {
 	if l.from != nil {
 		text += " from " + l.formatNumber(*l.from)
 	}
@@ -333,7 +332,7 @@ func (l *fieldStyle) scale() (text string) {
 }
 
 // limits describes the thresholds at which the color changes.
-func (l *fieldStyle) limits() string {
+func (l *FieldStyle) limits() string {
 	if l.thresholds == nil || len(l.thresholds.Steps) < 2 {
 		return ""
 	}
@@ -346,14 +345,14 @@ func (l *fieldStyle) limits() string {
 
 var rowPlaceholder = regexp.MustCompile(`\$\{__(?:data\.fields\.(\w+)|value\.raw)(:percentencode)?\}`)
 
-// resolveLink returns the URL that a column's link has in the given row.
-func (s *renderer) resolveLink(p *dashboards.Panel, link, column string, line map[string]any) string {
+// ResolveLink returns the URL that a column's link has in the given row.
+func (s *Renderer) ResolveLink(p *dashboards.Panel, link, column string, line map[string]any) string {
 	link = rowPlaceholder.ReplaceAllStringFunc(link, func(variable string) string {
 		m := rowPlaceholder.FindStringSubmatch(variable)
 		value := fmt.Sprint(line[cmp.Or(m[1], column)])
 		if m[1] != "" { // Grafana inserts a field's displayed text
-			style := styleOf(p, "", m[1])
-			value = style.format(line[m[1]])
+			style := StyleOf(p, "", m[1])
+			value = style.Format(line[m[1]])
 			if line[m[1]] == nil { // the column is missing, or its cell is empty
 				value = ""
 			}
@@ -363,5 +362,19 @@ func (s *renderer) resolveLink(p *dashboards.Panel, link, column string, line ma
 		}
 		return value
 	})
-	return strings.ReplaceAll(link, "${__dashboard.uid}", s.board.UID)
+	return strings.ReplaceAll(link, "${__dashboard.uid}", s.Board.UID)
+}
+
+// FormatVector formats a query result in sorted order. If there are more than 12 samples, it lists
+// the first 12 and the total number.
+func FormatVector(result prom.Vector, format func(sampleLabels labels.Labels, v float64) string) string {
+	var list []string
+	for _, s := range result {
+		list = append(list, format(s.Metric, s.F))
+	}
+	slices.Sort(list)
+	if n := len(list); n > 12 {
+		list = append(list[:12], fmt.Sprintf("%d in total", n))
+	}
+	return strings.Join(list, ", ")
 }
