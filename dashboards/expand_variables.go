@@ -11,7 +11,6 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/promql/parser"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -82,7 +81,7 @@ func (v View) Fill(expr string) string {
 		ends = []string{promql.Start, fmt.Sprint(v.End.Add(-v.Range).Unix()), promql.End, fmt.Sprint(v.End.Unix())}
 	}
 	expr = strings.NewReplacer(append(ends,
-		string(userWindow), collectors.Window.Values[1], string(compareOffset), seconds(compare), string(promql.Range), seconds(v.Range),
+		string(userWindow), "7d", string(compareOffset), seconds(compare), string(promql.Range), seconds(v.Range),
 		string(promql.Interval), seconds(v.Step),
 	)...).Replace(expr)
 	return labelVariable.ReplaceAllString(expr, ".*")

@@ -163,7 +163,8 @@ func (b *board) eventDelayChart() *panel {
 func (b *board) healthProcesses() {
 	stale := upperLimit(time.Duration(rules.Settings[rules.Age](b.cfg.Rules.Alerts, "BotCheckpointStale").Above).Seconds(),
 		"BotCheckpointStale")
-	digest := self.Digest.Labels
+	basis := self.Digest.Label("basis")
+	slot := self.Digest.Label("slot")
 	b.collapsedRow("Processes")
 	b.line(6,
 		b.table("Processes", "Status of each exporter process. \"Counting since\" is the time of the first event that it counted. "+
@@ -186,9 +187,9 @@ func (b *board) healthProcesses() {
 		b.table("State digests", "Use this table to check that replicas agree. Each process calculates a digest (a hash of its state) "+
 			"every 65,536 messages, and the newest digests are listed first. \"Basis\" identifies the stream, the configuration and the "+
 			"pseudonymization key. Replicas with the same basis should have the same digest at the same sequence number.").
-			key("Instance", promql.Instance, minWidth(150)).key("Basis", digest[0]).key(digest[1].Name, digest[1], hide()...).
-			column("Sequence", b.of(self.DigestSequence).Each().Max(promql.Instance, digest[0], digest[1])).
-			column("Digest", b.of(self.Digest).Each().Max(promql.Instance, digest[0], digest[1]), unit("hex"), minWidth(110)).
+			key("Instance", promql.Instance, minWidth(150)).key("Basis", basis).key(slot.Name, slot, hide()...).
+			column("Sequence", b.of(self.DigestSequence).Each().Max(promql.Instance, basis, slot)).
+			column("Digest", b.of(self.Digest).Each().Max(promql.Instance, basis, slot), unit("hex"), minWidth(110)).
 			sortBy("Sequence").noValue("No digests yet, or no exporter is reachable"),
 	)
 }
@@ -208,7 +209,7 @@ func (b *board) received(d *metric.Def, over promql.Window, by ...metric.Label) 
 // healthEvents adds the panels about messages that were received, skipped, adjusted or rejected.
 func (b *board) healthEvents() {
 	rejected := countAll(collectors.EventsRejected)
-	overflow := collectors.LabelOverflow.Labels
+	overflow := collectors.LabelOverflow
 	b.collapsedRow("Events")
 	b.line(8,
 		b.bars("Skipped and adjusted events", "Duplicate events and test events are skipped. An event is \"clamped\" if its timestamp is "+
@@ -231,8 +232,8 @@ func (b *board) healthEvents() {
 			sortBy("Messages").noValue("No rejected messages found"),
 		b.table("Label overflow", "Lists the labels that reached their cardinality limit. The exporter counts any further values of such "+
 			"a label under the value `__other__`. \"Increments\" is the number of times that this happened in the selected time range.").
-			key("Metric", overflow[0], minWidth(140)).key("Label", overflow[1]).
-			column("Increments", b.total(countAll(collectors.LabelOverflow), overflow...).Where(">", 0), bar(warning)...).
+			key("Metric", overflow.Label("metric"), minWidth(140)).key("Label", overflow.Label("label")).
+			column("Increments", b.total(countAll(overflow), overflow.Labels...).Where(">", 0), bar(warning)...).
 			sortBy("Increments").noValue("No label overflow found"),
 	)
 }

@@ -14,9 +14,9 @@ import (
 var (
 	weekday = collectors.Traffic.Label("weekday")
 	hour    = collectors.Traffic.Label("hour")
-	// Use the metric's last label for the time zone. Its first label can clash with the target
-	// label for a cloud availability zone.
-	zone = self.TimeZone.Labels[len(self.TimeZone.Labels)-1]
+	// The metric also has the label "zone", but that can clash with the target label for a cloud
+	// availability zone.
+	zone = self.TimeZone.Label("time_zone")
 )
 
 var weekdays = []labelStyle{{value: "1", name: "Monday"}, {value: "2", name: "Tuesday"}, {value: "3", name: "Wednesday"},

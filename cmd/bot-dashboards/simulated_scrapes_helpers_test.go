@@ -235,7 +235,7 @@ func exporterSamples(set *collectors.Set, at, last time.Time, first, messages in
 		case d == self.LastEvent:
 			add(d.Name, float64(last.Unix()))
 		case d == self.TimeZone:
-			add(d.Name, 1, d.Labels[0].Name, "Europe/Berlin", d.Labels[1].Name, "Europe/Berlin")
+			add(d.Name, 1, "zone", "Europe/Berlin", "time_zone", "Europe/Berlin")
 		case d == self.Series:
 			add(d.Name, float64(set.Samples()))
 		case d == self.SeriesLimit:
@@ -247,7 +247,7 @@ func exporterSamples(set *collectors.Set, at, last time.Time, first, messages in
 		case d == self.CPU:
 			add(d.Name, float64(at.Unix()-first)/50)
 		case d == self.Advice:
-			add(d.Name, 1, d.Labels[0].Name, "replicas")
+			add(d.Name, 1, "setting", "replicas")
 		case d == self.Digest || d == self.DigestSequence:
 			for i := range int64(4) { // expose four state digests, as a long-running exporter would
 				sequence := (messages>>16 + 4 - i) << 16
@@ -255,7 +255,7 @@ func exporterSamples(set *collectors.Set, at, last time.Time, first, messages in
 				if d == self.Digest {
 					v = float64(sequence * 0x9E3779B1 % (1 << 48)) // any number that looks like a hash
 				}
-				add(d.Name, v, d.Labels[0].Name, "5f0c93ab", d.Labels[1].Name, strconv.FormatInt(sequence>>16%16, 10))
+				add(d.Name, v, "basis", "5f0c93ab", "slot", strconv.FormatInt(sequence>>16%16, 10))
 			}
 		case healthyValues[d] != 0:
 			add(d.Name, healthyValues[d])

@@ -149,10 +149,14 @@ func (s Selector) Not(l metric.Label, values ...string) Selector {
 }
 
 func (s Selector) matchValues(l metric.Label, op string, values []string) Selector {
+	var allowed []string // nil if the label can have any value
+	if slices.Contains(s.def.LabelNames(), l.Name) {
+		allowed = s.def.Label(l.Name).Values
+	}
 	quoted := make([]string, len(values))
 	for i, v := range values {
-		if j := slices.Index(s.def.LabelNames(), l.Name); j >= 0 && s.def.Labels[j].Values != nil && !slices.Contains(s.def.Labels[j].Values, v) {
-			return s.fail("label %s: unknown value %q; expected one of %q", l.Name, v, s.def.Labels[j].Values)
+		if allowed != nil && !slices.Contains(allowed, v) {
+			return s.fail("label %s: unknown value %q; expected one of %q", l.Name, v, allowed)
 		}
 		quoted[i] = regexp.QuoteMeta(v)
 	}

@@ -71,8 +71,8 @@ func labelSentence(l metric.Label, format string) string {
 func topicCause(outcome fmt.Stringer) cause {
 	for _, m := range catalog() {
 		if m.Name == "topics" {
-			labels := m.Defs[0].Labels
-			return cause{collectors.All(m.Defs[0]).Is(labels[3].Name, outcome), labels[2],
+			chats := m.Defs[0]
+			return cause{collectors.All(chats).Is("outcome", outcome), chats.Label("topic"),
 				`Compared with yesterday, the number of such chats increased most for the topic "%s".`}
 		}
 	}

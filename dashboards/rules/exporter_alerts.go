@@ -205,7 +205,7 @@ func exporterAlerts() []alertSpec {
 			sequences := sel.scope.Of(self.DigestSequence).Each()
 			differ := digests.Aggregate("stddev", slot...).Where(">", 0)
 			same := sequences.Aggregate("stddev", slot...).Where("==", 0)
-			return sequences.Max(slot...).And(differ).And(same).Min(slot[:2]...)
+			return sequences.Max(slot...).And(differ).And(same).Min(promql.Job, self.Digest.Label("basis"))
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.",
 			Description: "Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. " +

@@ -85,7 +85,7 @@ func budgetAlerts() []alertSpec {
 					"the last 7 days. This rule does not fire in the first 7 days of a month",
 			}, {
 				Window: week.String(), Settings: incomplete,
-				Expr: s.unpriced(s.by[:len(s.by)-1]...).Where(">", MaxUnpricedShare),
+				Expr: s.unpriced(s.callsBy...).Where(">", MaxUnpricedShare),
 				Summary: "LLM budget for SUBJECT: {{ $value | humanizePercentage }} of LLM calls have no price (threshold 20%), " +
 					"so the cost is underestimated.",
 				Description: "In the last 7 days, {{ $value | humanizePercentage }} of the LLM calls for SUBJECT had no price. These " +
@@ -124,8 +124,9 @@ func budgetAlerts() []alertSpec {
 type spending struct {
 	selection
 	Budget
-	cost collectors.Count
-	by   []metric.Label
+	cost    collectors.Count
+	by      []metric.Label // labels that costs are grouped by
+	callsBy []metric.Label // the same without the currency; never nil, because it replaces the default of Alert.Dashboard
 }
 
 // monthCost returns the series of this month's cost that the budget counts.
@@ -195,7 +196,7 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 				a.Summary, a.Description, a.Cause = placeholders.Replace(a.Summary), placeholders.Replace(a.Description), cmp.Or(a.Cause, s.details())
 				a.Suffix = " " + name
 				a.Labels = map[string]string{BudgetName.Name: name}
-				a.Dashboard = s.by[:len(s.by)-1]
+				a.Dashboard = s.callsBy
 				sel.addAlert(*a)
 			}
 		}
@@ -205,11 +206,15 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 // spending returns the query builder for a budget.
 func (sel selection) spending(b Budget) spending {
 	b.Currency = cmp.Or(b.Currency, event.DefaultCurrency)
-	s := spending{sel, b, collectors.Cost.Numerator.Is(collectors.Currency.Name, b.Currency), []metric.Label{collectors.Currency}}
+	s := spending{
+		selection: sel, Budget: b, cost: collectors.Cost.Numerator.Is(collectors.Currency.Name, b.Currency),
+		by: []metric.Label{collectors.Currency}, callsBy: []metric.Label{},
+	}
 	match, _ := promql.Matchers(b.Match) // validate has already checked the syntax
 	if b.Bot != "" {
 		match = fmt.Sprintf("%s=%q", metric.Bot.Name, b.Bot)
 		s.by = []metric.Label{metric.Bot, collectors.Currency}
+		s.callsBy = []metric.Label{metric.Bot}
 	}
 	if match != "" {
 		s.scope.BotChannel = append(slices.Clone(s.scope.BotChannel), match)

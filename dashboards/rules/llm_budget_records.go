@@ -50,6 +50,6 @@ func (b *builder) recordBudgets() {
 		return s.ifPredictable(s.spent(s.by...).Add(s.perDay().Mul(promql.DaysLeftInMonth())))
 	})
 	record(BudgetUnpriced, true, func(s spending) promql.Expr {
-		return s.unpriced(s.by[:len(s.by)-1]...).WithLabel(collectors.Currency, s.Currency)
+		return s.unpriced(s.callsBy...).WithLabel(collectors.Currency, s.Currency)
 	})
 }

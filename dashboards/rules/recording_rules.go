@@ -55,11 +55,10 @@ var records = []struct {
 	}},
 	{"feedback", func(b *builder, windows []Duration) {
 		changes := collectors.All(collectors.FeedbackChanges)
-		labels := collectors.FeedbackChanges.Labels
 		for _, r := range []event.Rating{event.Negative, event.Positive} {
 			b.increases(windows, count(collectors.All(collectors.Feedback).Is(collectors.Rating.Name, r)),
-				count(changes.Is(labels[3].Name, r)).as(collectors.FeedbackChanges, "_to_"+r.String()),
-				count(changes.Is(labels[2].Name, r)).as(collectors.FeedbackChanges, "_from_"+r.String()))
+				count(changes.Is("to", r)).as(collectors.FeedbackChanges, "_to_"+r.String()),
+				count(changes.Is("from", r)).as(collectors.FeedbackChanges, "_from_"+r.String()))
 		}
 		rated := count(collectors.PositiveShare.Denominator).as(collectors.Feedback, "_standing_rated")
 		b.ratio(windows, count(collectors.NegativeShare.Numerator).as(collectors.Feedback, "_standing_negative"), rated, day)

@@ -27,15 +27,16 @@ func retirementHistory(t *testing.T, old string) (h history, defs []*metric.Def)
 			if d.Type == metric.TypeHistogram {
 				suffixes = []string{"_sum{", "_count{", `_bucket{le="1",`, `_bucket{le="+Inf",`}
 			}
+			own := slices.DeleteFunc(slices.Clone(d.Labels), func(l metric.Label) bool { return l.Name == "bot" || l.Name == "channel" })
 			variants := map[string]string{"current": "0+100x600", "old": old}
-			if slices.ContainsFunc(d.Labels[2:], func(l metric.Label) bool { return l.Values == nil }) {
+			if slices.ContainsFunc(own, func(l metric.Label) bool { return l.Values == nil }) {
 				defs = append(defs, d)
 			} else {
 				delete(variants, "old")
 			}
 			for value, samples := range variants {
 				sets := []string{`job="j",instance="i",bot="b",channel="web"`}
-				for _, l := range d.Labels[2:] {
+				for _, l := range own {
 					values := l.Values
 					if l.Name == collectors.Currency.Name {
 						values = []string{"USD"}

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 // streamAlerts returns the alerts on rejected events, lost events and label overflow.
@@ -27,7 +28,7 @@ func streamAlerts() []alertSpec {
 		alert("BotEventsRejectedHigh", Share{
 			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{30 * minute}, Above: 0.1, MinCount: 10,
 		}, shareAlert{
-			kpi: rejected, minCountOf: rejected.Numerator, per: collectors.Events.Labels[:1], // group by event kind
+			kpi: rejected, minCountOf: rejected.Numerator, per: []metric.Label{collectors.Events.Label("kind")},
 			prefix: "Job {{ $labels.job }}, {{ with index $labels \"kind\" }}event type {{ . }}{{ else }}unknown event type{{ end }}: ",
 			rate:   "rejection rate", wholes: "events of this type", counted: "rejected events",
 			parts:   "were rejected as invalid and are missing from the KPIs",

@@ -1,6 +1,10 @@
 package rules
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
 
 // whyAlerts lists the alerts for which "bot-exporter why" can find what the affected chats have in
 // common.
@@ -24,7 +28,10 @@ func (a *Alert) whyCommand() string {
 	if len(a.Dashboard) > len(perBot) {
 		filters = a.Dashboard
 	}
-	for _, l := range filters[1:] { // skip job, which is not a field of events
+	for _, l := range filters {
+		if l.Name == promql.Job.Name { // not a field of events
+			continue
+		}
 		text += "{{ if match \"^[A-Za-z0-9._-]+$\" $labels." + l.Name + " }} --" + l.Name + "={{ $labels." + l.Name + " }}{{ end }}"
 	}
 	return text + " --to={{ with query \"vector(time())\" }}{{ (. | first | value | toTime).Format \"2006-01-02T15:04:05Z\" }}{{ end }}"
