@@ -13,7 +13,7 @@ import (
 // The repeat contact rate is the share of contained chats whose user returned. It never exceeds
 // 100%, although its numerator and denominator cover different days.
 func TestRepeatContactRateCountsReturningUsers(t *testing.T) {
-	query := newBoard(Defaults(), chatsModule(), nil).repeatContactRate().Queries()[0].Expr
+	query := newBoard(Defaults(), chatsModule(), nil, nil).repeatContactRate().Queries()[0].Expr
 	for repeatsPerHour, want := range map[int]float64{0: 0, 2: 0.2, 15: 1} {
 		t.Run(fmt.Sprint(repeatsPerHour), func(t *testing.T) {
 			var history promtest.History
@@ -34,7 +34,7 @@ func TestRepeatContactRateNeedsTenDaysOfTheSelectedBot(t *testing.T) {
 		history.Load(t, time.Hour, fmt.Sprintf(`bot_chats_%s_total{bot="old",outcome="contained"} 0+10x264`, name))
 		history.Load(t, time.Hour, fmt.Sprintf(`bot_chats_%s_total{bot="new",outcome="contained"} _x144 0+10x120`, name))
 	}
-	query := newBoard(Defaults(), chatsModule(), nil).repeatContactRate().Queries()[0].Expr
+	query := newBoard(Defaults(), chatsModule(), nil, nil).repeatContactRate().Queries()[0].Expr
 	end := time.Unix(0, 0).Add(264 * time.Hour)
 	require.Len(t, history.At(t, view.Fill(selectBots(query, "old")), end), 1)
 	require.Empty(t, history.At(t, view.Fill(selectBots(query, "new")), end))

@@ -43,7 +43,7 @@ type board struct {
 // noDataLinkTitle is the title of the link to the troubleshooting guide.
 const noDataLinkTitle = "No data?"
 
-func newBoard(cfg Config, m module, limits map[string]rules.Limit) *board {
+func newBoard(cfg Config, m module, limits map[string]rules.Limit, alertRules []*rules.Alert) *board {
 	const tag = "virtual-assistant"                   // the dashboard menu lists all dashboards with this tag
 	builder := dashboard.NewDashboardBuilder(m.title) //nolint:staticcheck // see classic
 	built, err := builder.Uid(m.uid).Description(m.description).Tags([]string{tag}).Readonly().Version(1).
@@ -58,7 +58,7 @@ func newBoard(cfg Config, m module, limits map[string]rules.Limit) *board {
 	b := &board{
 		Dashboard: Dashboard{UID: m.uid, Title: m.title, Classic: &built}, cfg: cfg,
 		scope: promql.Dashboard(cfg.matchers()...), quantileWindow: promql.Range, errs: []error{err}, alertLimits: limits,
-		alertRules: rules.AlertRules(cfg.Rules),
+		alertRules: alertRules,
 	}
 	b.scope.UserWindow, b.scope.Replicas, b.scope.Anchored = string(userWindow), cfg.Rules.ReplicaLabels(), cfg.Rules.Anchored
 	b.addVariable(dashboard.VariableModel{Type: dashboard.VariableTypeDatasource, Name: "datasource", Label: new("Data source"),

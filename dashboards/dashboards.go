@@ -81,14 +81,14 @@ func sharedPanelsFor(b *board) []*panel {
 // All builds all dashboards.
 func All(cfg Config) ([]Dashboard, error) {
 	var all []Dashboard
-	_, _, err := rules.Rules(cfg.Rules) // validates the rule settings
+	_, alertRules, err := rules.Rules(cfg.Rules) // also validates the rule settings
 	errs := []error{err}
 	limits := rules.Limits(cfg.Rules)
 	for _, m := range modules() {
 		if m.fill == nil {
 			continue
 		}
-		b := newBoard(cfg, m, limits)
+		b := newBoard(cfg, m, limits, alertRules)
 		m.fill(b)
 		d, err := b.build()
 		all = append(all, d)

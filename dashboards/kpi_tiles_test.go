@@ -41,7 +41,7 @@ func TestBotThatNeverSentAFallbackHasNoFallbackRate(t *testing.T) {
 		`bot_messages_total{bot="fixed",sender="bot"}`: 100,
 	})
 	h.Load(t, time.Hour, `bot_fallbacks_total{job="j",channel="web",bot="fixed"} 0 5x47`)
-	b, k := newBoard(Defaults(), chatsModule(), nil), collectors.FallbackRate
+	b, k := newBoard(Defaults(), chatsModule(), nil, nil), collectors.FallbackRate
 	for bots, want := range map[string]map[string]float64{
 		"traced": {}, "fixed": {thisPeriod: 0}, "shop": {thisPeriod: 10}, "shop|traced": {thisPeriod: 10},
 	} {
@@ -55,7 +55,7 @@ func TestBotThatNeverSentAFallbackHasNoFallbackRate(t *testing.T) {
 }
 
 func TestSmallSampleShowsItsValueAndSize(t *testing.T) {
-	p := newBoard(Defaults(), chatsModule(), nil).kpi(collectors.AverageScore)
+	p := newBoard(Defaults(), chatsModule(), nil, nil).kpi(collectors.AverageScore)
 	for _, days := range []int{2, 10} { // without and with an earlier period
 		h, end := hourlyHistory(t, days, map[string]float64{collectors.CSATVotes.Name + `{score="4"}`: 1, collectors.CSATPoints.Name + `{}`: 4.1})
 		require.InDeltaMapValues(t, map[string]float64{thisPeriod: 4.1, smallSample: 24}, shownLines(t, p, h, end, ".*"), 1e-9)
@@ -64,7 +64,7 @@ func TestSmallSampleShowsItsValueAndSize(t *testing.T) {
 }
 
 func TestIncompleteEarlierPeriodIsNotCompared(t *testing.T) {
-	b := newBoard(Defaults(), chatsModule(), nil)
+	b := newBoard(Defaults(), chatsModule(), nil, nil)
 	for _, c := range []struct {
 		k            collectors.KPI
 		series       string

@@ -197,9 +197,9 @@ func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, 
 // later override that configures the alert itself.
 func (b *builder) overrideOrder(key string) []int {
 	var direct, indirect []int
-	general := b.given.Alerts.propagateDisabled()[key]
+	general := b.given.Alerts[key]
 	for i, o := range b.given.Overrides {
-		if reflect.DeepEqual(o.Alerts.propagateDisabled()[key], general) {
+		if reflect.DeepEqual(o.Alerts[key], general) {
 			indirect = append(indirect, i)
 		} else {
 			direct = append(direct, i)

@@ -31,7 +31,7 @@ const (
 
 // builder collects the rules of all modules.
 type builder struct {
-	given   Config // as the user wrote it
+	given   Config // with the sensitivities as the user wrote them
 	cfg     Config // with the settings resolved that depend on other settings
 	scope   promql.Scope
 	module  string
@@ -43,9 +43,12 @@ type builder struct {
 
 func newBuilder(cfg Config) *builder {
 	given := cfg
+	given.Alerts = cfg.Alerts.propagateDisabled()
+	given.Overrides = slices.Clone(cfg.Overrides)
 	cfg.Alerts = cfg.Alerts.resolveSensitivity().propagateDisabled()
 	cfg.Overrides = slices.Clone(cfg.Overrides)
 	for i := range cfg.Overrides {
+		given.Overrides[i].Alerts = cfg.Overrides[i].Alerts.propagateDisabled()
 		cfg.Overrides[i].Alerts = cfg.Overrides[i].Alerts.resolveSensitivity().propagateDisabled()
 	}
 	b := &builder{given: given, cfg: cfg, scope: promql.Rules(), limits: map[string]Limit{}}
