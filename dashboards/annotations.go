@@ -37,7 +37,8 @@ func (b *board) addAnnotations() {
 	inStep := func(d *metric.Def) string {
 		return fmt.Sprintf("last_over_time(%s{%s}[%s]%s)", d.Name, strings.Join(b.scope.Target, ","), promql.Interval, promql.NextStep)
 	}
-	started.UseValueForTime, started.Expr = new(true), new(fmt.Sprintf("1000 * %s * on (job, instance) group_right () %s",
+	started.UseValueForTime = new(true)
+	started.Expr = new(fmt.Sprintf("1000 * %s * on (job, instance) group_right () %s",
 		inStep(self.StartTime), inStep(self.BuildInfo)))
 	for _, m := range modules() {
 		if m.releases != nil && b.UID != healthUID {

@@ -40,6 +40,9 @@ type board struct {
 	alertRules  []*rules.Alert
 }
 
+// gridWidth is the number of columns in Grafana's layout grid.
+const gridWidth = 24
+
 // noDataLinkTitle is the title of the link to the troubleshooting guide.
 const noDataLinkTitle = "No data?"
 
@@ -60,7 +63,9 @@ func newBoard(cfg Config, m module, limits map[string]rules.Limit, alertRules []
 		scope: promql.Dashboard(cfg.matchers()...), quantileWindow: promql.Range, errs: []error{err}, alertLimits: limits,
 		alertRules: alertRules,
 	}
-	b.scope.UserWindow, b.scope.Replicas, b.scope.Anchored = string(userWindow), cfg.Rules.ReplicaLabels(), cfg.Rules.Anchored
+	b.scope.UserWindow = string(userWindow)
+	b.scope.Replicas = cfg.Rules.ReplicaLabels()
+	b.scope.Anchored = cfg.Rules.Anchored
 	b.addVariable(dashboard.VariableModel{Type: dashboard.VariableTypeDatasource, Name: "datasource", Label: new("Data source"),
 		Query: stringQuery("prometheus"), Current: option("default", "default")})
 	b.variable(promql.Job, "Job", self.BuildInfo)
@@ -77,7 +82,8 @@ func (b *board) of(d *metric.Def) promql.Selector { return b.scope.Of(d) }
 
 // row starts a section with a heading.
 func (b *board) row(title string) *dashboard.RowPanel {
-	row := &dashboard.RowPanel{Type: "row", Title: &title, Panels: []dashboard.Panel{}, GridPos: &dashboard.GridPos{Y: b.y, W: 24, H: 1}}
+	row := &dashboard.RowPanel{Type: "row", Title: &title, Panels: []dashboard.Panel{},
+		GridPos: &dashboard.GridPos{Y: b.y, W: gridWidth, H: 1}}
 	b.Classic.Panels = append(b.Classic.Panels, dashboard.PanelOrRowPanel{RowPanel: row})
 	b.y++
 	b.collapsed = nil
@@ -92,7 +98,8 @@ func (b *board) collapsedRow(title string) {
 
 // line places panels side by side. Panels without an explicit width share the remaining space.
 func (b *board) line(height uint32, panels ...*panel) {
-	remaining, flexible := uint32(24), uint32(0)
+	remaining := uint32(gridWidth)
+	flexible := uint32(0)
 	for _, p := range panels {
 		remaining -= p.width
 		if p.width == 0 {

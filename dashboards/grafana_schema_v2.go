@@ -97,10 +97,13 @@ func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 		q := v2.NewPanelQueryKind()
 		switch t := t.(type) {
 		case prometheus.Dataquery:
-			q.Spec.RefId, t.RefId = *t.RefId, nil
+			q.Spec.RefId = *t.RefId
+			t.RefId = nil
 			q.Spec.Query = queryV2(t)
 		case datasource.Dataquery:
-			q.Spec.RefId, t.RefId, t.Datasource = *t.RefId, nil, nil
+			q.Spec.RefId = *t.RefId
+			t.RefId = nil
+			t.Datasource = nil
 			q.Spec.Query = queryV2(t)
 			q.Spec.Query.Group = *p.Datasource.Type
 			q.Spec.Query.Datasource.Name = p.Datasource.Uid

@@ -45,7 +45,8 @@ func llmBoard(b *board) {
 	b.variable(collectors.Model, "Model", collectors.LLMCalls, promql.Job, metric.Bot, metric.Channel, collectors.Provider)
 	b.scope.Filters = append(b.scope.Filters, collectors.Model)
 	b.quantileWindow = sampledRange // models and tools have thousands of buckets, too many to read every sample
-	currency, cost := collectors.Currency, countAll(collectors.LLMCost)
+	currency := collectors.Currency
+	cost := countAll(collectors.LLMCost)
 	read := countAll(collectors.LLMInputTokens)
 
 	b.row(rangeRow)

@@ -19,13 +19,16 @@ var idList string
 // assignIDs gives every panel and row its permanent ID from idList. Panels that are not listed get
 // new IDs.
 func (b *board) assignIDs() {
-	idsByTitle, last := map[string][]uint32{}, uint32(0) // panels with the same title get their IDs in dashboard order
+	idsByTitle := map[string][]uint32{} // panels with the same title get their IDs in dashboard order
+	last := uint32(0)
 	for line := range strings.Lines(idList) {
 		uid, rest, _ := strings.Cut(strings.TrimSpace(line), " ")
 		text, title, _ := strings.Cut(rest, " ")
-		if id, err := strconv.ParseUint(text, 10, 32); err != nil {
+		id, err := strconv.ParseUint(text, 10, 32)
+		if err != nil {
 			panic("BUG: ids.txt: " + line)
-		} else if uid == b.UID {
+		}
+		if uid == b.UID {
 			idsByTitle[title] = append(idsByTitle[title], uint32(id))
 			last = max(last, uint32(id))
 		}
@@ -41,7 +44,8 @@ func (b *board) assignIDs() {
 	finalIDs := map[uint32]uint32{}
 	assign := func(p *dashboard.Panel) {
 		id := next(*p.Title)
-		finalIDs[*p.Id], *p.Id = id, id
+		finalIDs[*p.Id] = id
+		*p.Id = id
 	}
 	for _, p := range b.Classic.Panels {
 		if p.Panel != nil {

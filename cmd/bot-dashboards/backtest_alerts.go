@@ -148,7 +148,7 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 			}
 		}
 	}
-	maps.DeleteFunc(found, func(_ string, r *alertTimeline) bool { return len(r.fired) == 0 })
+	maps.DeleteFunc(found, func(_ string, t *alertTimeline) bool { return len(t.fired) == 0 })
 	return found, nil
 }
 
@@ -220,15 +220,15 @@ type firingPeriod struct{ from, until time.Time }
 
 // observe records that the condition was true at the given time. Calls must be in chronological
 // order.
-func (r *alertTimeline) observe(at time.Time) {
-	if at.Sub(r.last) > r.step {
-		r.since = at
+func (t *alertTimeline) observe(at time.Time) {
+	if at.Sub(t.last) > t.step {
+		t.since = at
 	}
-	r.last = at
-	if n := len(r.fired); n > 0 && at.Sub(r.fired[n-1].until) <= r.keepFiringFor+r.step {
-		r.fired[n-1].until = at
-	} else if at.Sub(r.since) >= r.pendingFor {
-		r.fired = append(r.fired, firingPeriod{at, at})
+	t.last = at
+	if n := len(t.fired); n > 0 && at.Sub(t.fired[n-1].until) <= t.keepFiringFor+t.step {
+		t.fired[n-1].until = at
+	} else if at.Sub(t.since) >= t.pendingFor {
+		t.fired = append(t.fired, firingPeriod{at, at})
 	}
 }
 
@@ -236,23 +236,23 @@ const timeLayout = "Mon 2 Jan 15:04"
 
 // String returns three tab-separated columns: the number of firings, their total duration, and the
 // times of the first few.
-func (r *alertTimeline) String() string {
+func (t *alertTimeline) String() string {
 	const maxListed = 5
 	var total time.Duration
 	var when []string
-	for i, s := range r.fired {
-		length := s.until.Sub(s.from) + r.step + r.keepFiringFor
+	for i, s := range t.fired {
+		length := s.until.Sub(s.from) + t.step + t.keepFiringFor
 		state := ""
-		if s.from.Add(length).After(r.now) {
-			length = r.now.Sub(s.from).Truncate(time.Minute)
+		if s.from.Add(length).After(t.now) {
+			length = t.now.Sub(s.from).Truncate(time.Minute)
 			state = " (still firing)"
 		}
 		total += length
 		if i < maxListed {
 			when = append(when, fmt.Sprintf("%s for %s%s", s.from.Local().Format(timeLayout), model.Duration(length), state))
-		} else if i == len(r.fired)-1 {
-			when = append(when, fmt.Sprintf("%d more%s", len(r.fired)-maxListed, state))
+		} else if i == len(t.fired)-1 {
+			when = append(when, fmt.Sprintf("%d more%s", len(t.fired)-maxListed, state))
 		}
 	}
-	return fmt.Sprintf("%d\t%s\t%s", len(r.fired), model.Duration(total), strings.Join(when, ", "))
+	return fmt.Sprintf("%d\t%s\t%s", len(t.fired), model.Duration(total), strings.Join(when, ", "))
 }

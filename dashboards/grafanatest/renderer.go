@@ -38,10 +38,10 @@ type Renderer struct {
 
 // Render writes the dashboard's variables, annotations and panels. If an identical panel was
 // rendered before, it writes only the title.
-func (s *Renderer) Render(out io.Writer, seen map[string]bool) {
-	s.T.Helper()
-	s.out = &strings.Builder{}
-	d := s.Board
+func (r *Renderer) Render(out io.Writer, seen map[string]bool) {
+	r.T.Helper()
+	r.out = &strings.Builder{}
+	d := r.Board
 	fmt.Fprintf(out, "# %s, from %s to %s, refresh every %s\n", d.Title, d.Classic.Time.From, d.Classic.Time.To, *d.Classic.Refresh)
 	for _, l := range d.Classic.Links {
 		to := "all dashboards with the tag " + strings.Join(l.Tags, ", ")
@@ -51,25 +51,25 @@ func (s *Renderer) Render(out io.Writer, seen map[string]bool) {
 		fmt.Fprintf(out, "%s: %s, with variables: %v, with time: %v, in a new tab: %v\n", l.Title, to, l.IncludeVars, l.KeepTime, l.TargetBlank)
 	}
 	for i := range d.Classic.Templating.List {
-		s.variable(&d.Classic.Templating.List[i])
+		r.variable(&d.Classic.Templating.List[i])
 	}
-	fmt.Fprint(out, s.out)
-	s.out = &strings.Builder{}
+	fmt.Fprint(out, r.out)
+	r.out = &strings.Builder{}
 	for _, m := range d.Classic.Annotations.List {
-		for _, found := range s.Query(*m.Expr) {
-			when := s.End
+		for _, found := range r.Query(*m.Expr) {
+			when := r.End
 			if *m.UseValueForTime {
 				when = time.UnixMilli(int64(found.F)).UTC()
 			}
-			fmt.Fprintf(s.out, "\t%s at %s: %s; %s %s\n", m.Name, when.Format(time.TimeOnly),
+			fmt.Fprintf(r.out, "\t%s at %s: %s; %s %s\n", m.Name, when.Format(time.TimeOnly),
 				FillLegend(*m.TitleFormat, found.Metric), FillLegend(*m.TextFormat, found.Metric), m.IconColor)
 		}
 	}
-	writeOnce(out, "Annotations\n", s.out, seen)
+	writeOnce(out, "Annotations\n", r.out, seen)
 	for i := range d.Panels {
-		s.out = &strings.Builder{}
-		s.panel(&d.Panels[i])
-		writeOnce(out, *d.Panels[i].Title, s.out, seen)
+		r.out = &strings.Builder{}
+		r.panel(&d.Panels[i])
+		writeOnce(out, *d.Panels[i].Title, r.out, seen)
 	}
 }
 
@@ -89,7 +89,8 @@ func SelectValues(v dashboards.View, expr string, selected map[string]string) st
 	// Grafana does not expand variables within a value, so the values are inserted last.
 	var values []string
 	for name, value := range selected {
-		raw, quoted := "\x00raw "+name+"\x00", "\x00quoted "+name+"\x00"
+		raw := "\x00raw " + name + "\x00"
+		quoted := "\x00quoted " + name + "\x00"
 		expr = strings.NewReplacer("${"+name+":regex}", raw, "$"+name, quoted).Replace(expr)
 		escaped := regexp.QuoteMeta(value)
 		values = append(values, raw, escaped, quoted, strings.ReplaceAll(escaped, `\`, `\\`))
@@ -101,18 +102,19 @@ func SelectValues(v dashboards.View, expr string, selected map[string]string) st
 var LabelValues = regexp.MustCompile(`^label_values\((.+), (\w+)\)$`)
 
 // variable writes a variable's options and its default selection.
-func (s *Renderer) variable(v *dashboard.VariableModel) {
+func (r *Renderer) variable(v *dashboard.VariableModel) {
 	var values []string
 	query := *v.Query.String
 	if m := LabelValues.FindStringSubmatch(query); m != nil {
-		for _, found := range s.Query("group by (" + m[2] + ") (last_over_time(" + m[1] + "[$__range]))") {
+		for _, found := range r.Query("group by (" + m[2] + ") (last_over_time(" + m[1] + "[$__range]))") {
 			values = append(values, found.Metric.Get(m[2]))
 		}
 	} else {
 		values = append(values, query)
 	}
 	slices.Sort(values)
-	name, chosen := v.Name, "all"
+	name := v.Name
+	chosen := "all"
 	if v.Label != nil {
 		name = *v.Label
 	}
@@ -122,34 +124,36 @@ func (s *Renderer) variable(v *dashboard.VariableModel) {
 	if v.Hide != nil {
 		name = "hidden: " + name
 	}
-	fmt.Fprintf(s.out, "%s: %s of %s\n", name, chosen, strings.Join(values, ", "))
+	fmt.Fprintf(r.out, "%s: %s of %s\n", name, chosen, strings.Join(values, ", "))
 }
 
-func (s *Renderer) panel(p *dashboards.Panel) {
-	s.T.Helper()
-	panelStyle, kind := StyleOf(p, "", ""), p.Type
+func (r *Renderer) panel(p *dashboards.Panel) {
+	r.T.Helper()
+	panelStyle := StyleOf(p, "", "")
+	kind := p.Type
 	if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok {
-		if kind = string(*c.DrawStyle); c.Stacking != nil && *c.Stacking.Mode == common.StackingModeNormal {
+		kind = string(*c.DrawStyle)
+		if c.Stacking != nil && *c.Stacking.Mode == common.StackingModeNormal {
 			kind = "stacked " + kind
 		}
 	}
-	fmt.Fprintf(s.out, ": %s%s%s\n", kind, panelStyle.scale(), panelStyle.limits())
+	fmt.Fprintf(r.out, ": %s%s%s\n", kind, panelStyle.scale(), panelStyle.limits())
 	if len(p.Transformations) > 0 {
-		s.table(p)
+		r.table(p)
 	} else {
 		for _, q := range p.Queries() {
-			values := FormatVector(s.Query(q.Expr), func(sampleLabels labels.Labels, v float64) string {
+			values := FormatVector(r.Query(q.Expr), func(sampleLabels labels.Labels, v float64) string {
 				name := FillLegend(*q.LegendFormat, sampleLabels)
 				l := StyleOf(p, *q.RefId, name)
 				return strings.TrimSpace(cmp.Or(l.name, name) + ": " + l.Format(v) + " " + l.color)
 			})
-			fmt.Fprintf(s.out, "\t%s\n", cmp.Or(values, *q.LegendFormat+": –"))
+			fmt.Fprintf(r.out, "\t%s\n", cmp.Or(values, *q.LegendFormat+": –"))
 		}
 	}
 	for _, l := range panelStyle.Links {
-		fmt.Fprintf(s.out, "\tclick: %s\n", l)
+		fmt.Fprintf(r.out, "\tclick: %s\n", l)
 	}
-	fmt.Fprintf(s.out, "\twithout data: %s\n", *p.FieldConfig.Defaults.NoValue)
+	fmt.Fprintf(r.out, "\twithout data: %s\n", *p.FieldConfig.Defaults.NoValue)
 }
 
 var legendPlaceholder = regexp.MustCompile(`\{\{(\w+)\}\}`)
@@ -175,15 +179,15 @@ type FieldStyle struct {
 // StyleOf returns the panel's default style with the overrides for one column or series applied.
 func StyleOf(p *dashboards.Panel, ref, name string) FieldStyle {
 	d := p.FieldConfig.Defaults
-	l := FieldStyle{unit: *d.Unit, digits: -1, from: d.Min, to: d.Max, thresholds: d.Thresholds, mappings: d.Mappings}
+	style := FieldStyle{unit: *d.Unit, digits: -1, from: d.Min, to: d.Max, thresholds: d.Thresholds, mappings: d.Mappings}
 	if d.Decimals != nil {
-		l.digits = int(*d.Decimals)
+		style.digits = int(*d.Decimals)
 	}
 	if d.Color != nil {
-		l.set(dashboard.DynamicConfigValue{Value: *d.Color})
+		style.set(dashboard.DynamicConfigValue{Value: *d.Color})
 	}
 	for _, to := range d.Links {
-		l.Links = append(l.Links, to.Title+" "+*to.Url)
+		style.Links = append(style.Links, to.Title+" "+*to.Url)
 	}
 	for _, o := range p.FieldConfig.Overrides {
 		option, _ := o.Matcher.Options.(string)
@@ -192,43 +196,44 @@ func StyleOf(p *dashboards.Panel, ref, name string) FieldStyle {
 		byRegexp := o.Matcher.Id == "byRegexp" && grafanaRegexp(option).MatchString(name)
 		if byRef || byName || byRegexp {
 			for _, f := range o.Properties {
-				l.set(f)
+				style.set(f)
 			}
 		}
 	}
-	return l
+	return style
 }
 
-func (l *FieldStyle) set(f dashboard.DynamicConfigValue) {
+func (style *FieldStyle) set(f dashboard.DynamicConfigValue) {
 	switch v := f.Value.(type) {
 	case string:
 		if f.Id == "unit" {
-			l.unit = v
+			style.unit = v
 		} else {
-			l.name = v
+			style.name = v
 		}
 	case dashboard.FieldColor:
-		if l.color = ""; v.FixedColor != nil && *v.FixedColor != "text" {
-			l.color = *v.FixedColor
+		style.color = ""
+		if v.FixedColor != nil && *v.FixedColor != "text" {
+			style.color = *v.FixedColor
 		}
 	case dashboard.ThresholdsConfig:
-		l.thresholds = &v
+		style.thresholds = &v
 	case []dashboard.ValueMapping:
-		l.mappings = v
+		style.mappings = v
 	case []v2.DataLink:
-		l.Links = nil
+		style.Links = nil
 		for _, to := range v {
-			l.Links = append(l.Links, to.Title+" "+to.Url)
+			style.Links = append(style.Links, to.Title+" "+to.Url)
 		}
 	default:
 		switch f.Id {
 		case "decimals":
-			l.digits = -1
+			style.digits = -1
 			if n, ok := v.(int); ok {
-				l.digits = n
+				style.digits = n
 			}
 		case "custom.hidden":
-			l.Hidden = true
+			style.Hidden = true
 		}
 	}
 }
@@ -247,15 +252,17 @@ func grafanaRegexp(text string) *regexp.Regexp {
 }
 
 // Format returns a value as it is displayed, after value mappings.
-func (l *FieldStyle) Format(v any) string {
+func (style *FieldStyle) Format(v any) string {
 	number, ok := v.(float64)
 	text := fmt.Sprint(v)
-	if digits, err := strconv.ParseFloat(text, 64); err == nil && l.unit != "string" { // Grafana also formats a text that looks like a number
-		number, ok = digits, true
+	digits, err := strconv.ParseFloat(text, 64)
+	if err == nil && style.unit != "string" { // Grafana also formats a text that looks like a number
+		number = digits
+		ok = true
 	}
 	if none := v == nil || math.IsNaN(number); none || ok {
-		text = l.formatNumber(number)
-		for _, m := range l.mappings {
+		text = style.formatNumber(number)
+		for _, m := range style.mappings {
 			if s := m.SpecialValueMap; none && s != nil {
 				return *s.Options.Result.Text
 			}
@@ -264,14 +271,17 @@ func (l *FieldStyle) Format(v any) string {
 			return ""
 		}
 	}
-	for _, m := range l.mappings {
+	for _, m := range style.mappings {
 		switch {
 		case m.ValueMap != nil:
 			if word, ok := m.ValueMap.Options[fmt.Sprint(v)]; ok {
 				return strings.TrimSpace(*word.Text + " " + colorOf(word))
 			}
 		case m.RangeMap != nil && ok:
-			if o := m.RangeMap.Options; (o.From == nil || number >= *o.From) && (o.To == nil || number <= *o.To) {
+			o := m.RangeMap.Options
+			largeEnough := o.From == nil || number >= *o.From
+			smallEnough := o.To == nil || number <= *o.To
+			if largeEnough && smallEnough {
 				return text + " " + *o.Result.Text + " " + colorOf(o.Result)
 			}
 		case m.RegexMap != nil && !ok:
@@ -291,21 +301,21 @@ func colorOf(r dashboard.ValueMappingResult) string {
 }
 
 // formatNumber formats a number with its unit.
-func (l *FieldStyle) formatNumber(v float64) string {
-	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "", "percent", "%").Replace(l.unit), "suffix:")
+func (style *FieldStyle) formatNumber(v float64) string {
+	after := strings.TrimPrefix(strings.NewReplacer("locale", "", "none", "", "percent", "%").Replace(style.unit), "suffix:")
 	switch {
-	case l.unit == "s" || l.unit == "dtdurations":
+	case style.unit == "s" || style.unit == "dtdurations":
 		return formatSeconds(v)
-	case l.unit == "percentunit":
-		return fmt.Sprintf("%.*f %%", max(1, l.digits), 100*v)
-	case strings.HasPrefix(l.unit, "date") || strings.HasPrefix(l.unit, "time:"):
+	case style.unit == "percentunit":
+		return fmt.Sprintf("%.*f %%", max(1, style.digits), 100*v)
+	case strings.HasPrefix(style.unit, "date") || strings.HasPrefix(style.unit, "time:"):
 		return time.UnixMilli(int64(v)).UTC().Format(time.DateTime)
-	case l.unit == "hex":
+	case style.unit == "hex":
 		return fmt.Sprintf("%x", int64(v))
-	case l.digits < 0:
+	case style.digits < 0:
 		return strings.TrimSpace(fmt.Sprintf("%.10g %s", math.Round(1e3*v)/1e3, after))
 	}
-	return strings.TrimSpace(fmt.Sprintf("%.*f %s", l.digits, v, after))
+	return strings.TrimSpace(fmt.Sprintf("%.*f %s", style.digits, v, after))
 }
 
 // formatSeconds rounds a duration to seconds, or to tenths of a second if it is below a minute.
@@ -321,24 +331,24 @@ func formatSeconds(v float64) string {
 }
 
 // scale describes the fixed bounds of an axis or a bar, if any.
-func (l *FieldStyle) scale() (text string) {
-	if l.from != nil {
-		text += " from " + l.formatNumber(*l.from)
+func (style *FieldStyle) scale() (text string) {
+	if style.from != nil {
+		text += " from " + style.formatNumber(*style.from)
 	}
-	if l.to != nil {
-		text += " to " + l.formatNumber(*l.to)
+	if style.to != nil {
+		text += " to " + style.formatNumber(*style.to)
 	}
 	return text
 }
 
 // limits describes the thresholds at which the color changes.
-func (l *FieldStyle) limits() string {
-	if l.thresholds == nil || len(l.thresholds.Steps) < 2 {
+func (style *FieldStyle) limits() string {
+	if style.thresholds == nil || len(style.thresholds.Steps) < 2 {
 		return ""
 	}
-	list := []string{l.thresholds.Steps[0].Color}
-	for _, s := range l.thresholds.Steps[1:] {
-		list = append(list, s.Color+" from "+l.formatNumber(*s.Value))
+	list := []string{style.thresholds.Steps[0].Color}
+	for _, s := range style.thresholds.Steps[1:] {
+		list = append(list, s.Color+" from "+style.formatNumber(*s.Value))
 	}
 	return " (" + strings.Join(list, ", ") + ")"
 }
@@ -346,7 +356,7 @@ func (l *FieldStyle) limits() string {
 var rowPlaceholder = regexp.MustCompile(`\$\{__(?:data\.fields\.(\w+)|value\.raw)(:percentencode)?\}`)
 
 // ResolveLink returns the URL that a column's link has in the given row.
-func (s *Renderer) ResolveLink(p *dashboards.Panel, link, column string, line map[string]any) string {
+func (r *Renderer) ResolveLink(p *dashboards.Panel, link, column string, line map[string]any) string {
 	link = rowPlaceholder.ReplaceAllStringFunc(link, func(variable string) string {
 		m := rowPlaceholder.FindStringSubmatch(variable)
 		value := fmt.Sprint(line[cmp.Or(m[1], column)])
@@ -362,7 +372,7 @@ func (s *Renderer) ResolveLink(p *dashboards.Panel, link, column string, line ma
 		}
 		return value
 	})
-	return strings.ReplaceAll(link, "${__dashboard.uid}", s.Board.UID)
+	return strings.ReplaceAll(link, "${__dashboard.uid}", r.Board.UID)
 }
 
 // FormatVector formats a query result in sorted order. If there are more than 12 samples, it lists

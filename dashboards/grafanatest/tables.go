@@ -26,25 +26,25 @@ type Grid struct {
 }
 
 // table runs a panel's queries, applies its transformations and writes the resulting table.
-func (s *Renderer) table(p *dashboards.Panel) {
-	s.T.Helper()
-	s.writeGrid(p, s.TableOf(p, s.Query))
+func (r *Renderer) table(p *dashboards.Panel) {
+	r.T.Helper()
+	r.writeGrid(p, r.TableOf(p, r.Query))
 }
 
 // RenderTable returns a panel's table as text.
-func (s *Renderer) RenderTable(p *dashboards.Panel) string {
-	s.T.Helper()
-	s.out = &strings.Builder{}
-	s.table(p)
-	return s.out.String()
+func (r *Renderer) RenderTable(p *dashboards.Panel) string {
+	r.T.Helper()
+	r.out = &strings.Builder{}
+	r.table(p)
+	return r.out.String()
 }
 
 // TableOf returns a panel's table, for which it evaluates the queries with the given function.
-func (s *Renderer) TableOf(p *dashboards.Panel, query func(expr string) prom.Vector) Grid {
-	s.T.Helper()
+func (r *Renderer) TableOf(p *dashboards.Panel, query func(expr string) prom.Vector) Grid {
+	r.T.Helper()
 	source := p
 	if shared, ok := p.Targets[0].(datasource.Dataquery); ok {
-		source = &s.Board.Panels[slices.IndexFunc(s.Board.Panels, func(p dashboards.Panel) bool { return *p.Id == shared.PanelId })]
+		source = &r.Board.Panels[slices.IndexFunc(r.Board.Panels, func(p dashboards.Panel) bool { return *p.Id == shared.PanelId })]
 	}
 	var results []Grid
 	for _, q := range source.Queries() {
@@ -70,8 +70,8 @@ func (s *Renderer) TableOf(p *dashboards.Panel, query func(expr string) prom.Vec
 	for _, tr := range p.Transformations {
 		var o transformation
 		text, err := json.Marshal(tr.Options)
-		require.NoError(s.T, err)
-		require.NoError(s.T, json.Unmarshal(text, &o), "%s", text)
+		require.NoError(r.T, err)
+		require.NoError(r.T, json.Unmarshal(text, &o), "%s", text)
 		g.transform(tr.Id, o)
 	}
 	if p.Type != "table" { // other panels show only numbers
@@ -92,13 +92,15 @@ func (s *Renderer) TableOf(p *dashboards.Panel, query func(expr string) prom.Vec
 	return g
 }
 
-func (s *Renderer) writeGrid(p *dashboards.Panel, g Grid) {
+func (r *Renderer) writeGrid(p *dashboards.Panel, g Grid) {
 	if len(g.Rows) == 0 {
 		return
 	}
+	const maxRows = 24
 	var links []string
 	panelStyle := StyleOf(p, "", "")
-	heads, lines := []string{}, make([][]string, min(len(g.Rows), 24))
+	heads := []string{}
+	lines := make([][]string, min(len(g.Rows), maxRows))
 	for _, c := range g.Columns {
 		l := StyleOf(p, "", c)
 		head := cmp.Or(l.name, c) + l.limits()
@@ -115,17 +117,17 @@ func (s *Renderer) writeGrid(p *dashboards.Panel, g Grid) {
 			continue
 		}
 		for _, to := range l.Links {
-			links = append(links, c+": "+s.ResolveLink(p, to, c, g.Rows[0]))
+			links = append(links, c+": "+r.ResolveLink(p, to, c, g.Rows[0]))
 		}
 	}
 	for _, line := range append([][]string{heads}, lines...) {
-		fmt.Fprintf(s.out, "\t%s\n", strings.Join(line, " | "))
+		fmt.Fprintf(r.out, "\t%s\n", strings.Join(line, " | "))
 	}
 	if len(lines) < len(g.Rows) {
-		fmt.Fprintf(s.out, "\t%d rows in total\n", len(g.Rows))
+		fmt.Fprintf(r.out, "\t%d rows in total\n", len(g.Rows))
 	}
 	for _, to := range links {
-		fmt.Fprintf(s.out, "\tclick %s\n", to)
+		fmt.Fprintf(r.out, "\tclick %s\n", to)
 	}
 }
 
@@ -266,14 +268,16 @@ func (g *Grid) group(o transformation) {
 		into := groups[key]
 		if into == nil {
 			into = map[string]any{}
-			groups[key], lines = into, append(lines, into)
+			groups[key] = into
+			lines = append(lines, into)
 		}
 		for name, f := range fields {
 			if f.Operation == "groupby" {
 				into[name] = line[name]
 				continue
 			}
-			to, v := name+" ("+f.Aggregations[0]+")", line[name]
+			to := name + " (" + f.Aggregations[0] + ")"
+			v := line[name]
 			if sum, ok := into[to].(float64); ok { // the only aggregation that our panels use
 				v = sum + numberIn(line, name)
 			}
@@ -298,7 +302,8 @@ func (g *Grid) matrix(o transformation) {
 	var lines []map[string]any
 	g.Columns = []string{first}
 	for _, line := range g.Rows {
-		row, column := line[o.RowField], fmt.Sprint(line[o.ColumnField])
+		row := line[o.RowField]
+		column := fmt.Sprint(line[o.ColumnField])
 		if byRow[row] == nil {
 			byRow[row] = map[string]any{first: row}
 			lines = append(lines, byRow[row])

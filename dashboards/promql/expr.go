@@ -91,7 +91,9 @@ func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 	if len(names) > 0 {
 		op += " by (" + strings.Join(names, ", ") + ") "
 	}
-	e.text, e.prec, e.labels = op+"("+e.text+")", precAtom, slices.Sorted(slices.Values(names))
+	e.text = op + "(" + e.text + ")"
+	e.prec = precAtom
+	e.labels = slices.Sorted(slices.Values(names))
 	return e
 }
 
@@ -295,10 +297,11 @@ func binary(a Expr, op string, b Expr, prec precedence) Expr {
 
 // join writes a binary expression. It puts long operands on separate lines.
 func join(a Expr, op string, b Expr, prec precedence) Expr {
+	const maxLineLength = 100
 	left := a.operand(prec, false)
 	right := b.operand(prec, true)
 	space := " "
-	if !a.scalar && !b.scalar && len(left+right) > 100 {
+	if !a.scalar && !b.scalar && len(left+right) > maxLineLength {
 		space = "\n"
 	}
 	defs := slices.Clone(a.defs)
@@ -312,7 +315,8 @@ func join(a Expr, op string, b Expr, prec precedence) Expr {
 
 // operand returns the text of e, in parentheses if the outer operator's precedence requires them.
 func (e Expr) operand(outer precedence, right bool) string {
-	if e.prec > outer || e.prec == outer && !right {
+	associates := e.prec == outer && !right
+	if e.prec > outer || associates {
 		return e.text
 	}
 	return "(" + e.text + ")"

@@ -88,7 +88,9 @@ func (sel selection) addAlert(a Alert) {
 	if a.Settings == nil {
 		a.Settings = sel.settings
 	}
-	a.Key, a.Name, a.Common = sel.spec.key, cmp.Or(sel.spec.name, sel.spec.key), a.Settings.common()
+	a.Key = sel.spec.key
+	a.Name = cmp.Or(sel.spec.name, sel.spec.key)
+	a.Common = a.Settings.common()
 	if a.Disabled {
 		return
 	}

@@ -278,31 +278,32 @@ type valueRange struct {
 }
 
 func rangeOf(f reflect.StructField) valueRange {
-	s := valueRange{max: math.Inf(1), lenient: f.Tag.Get("lenient") != ""}
-	s.min, _ = strconv.ParseFloat(f.Tag.Get("least"), 64) // 0 if there is no tag
+	r := valueRange{max: math.Inf(1), lenient: f.Tag.Get("lenient") != ""}
+	r.min, _ = strconv.ParseFloat(f.Tag.Get("least"), 64) // 0 if there is no tag
 	if most, err := strconv.ParseFloat(f.Tag.Get("most"), 64); err == nil {
-		s.max = most
+		r.max = most
 	}
-	return s
+	return r
 }
 
 // excludes reports whether a value is outside the range. It returns false for NaN.
-func (s valueRange) excludes(value float64) bool { return value < s.min || value > s.max }
+func (r valueRange) excludes(value float64) bool { return value < r.min || value > r.max }
 
-func (s valueRange) String() string {
-	if s.min == 0 && s.max == 1 {
+func (r valueRange) String() string {
+	if r.min == 0 && r.max == 1 {
 		return "between 0 and 1, such as 0.3 for 30%"
 	}
-	return fmt.Sprintf("between %v and %v", s.min, s.max)
+	return fmt.Sprintf("between %v and %v", r.min, r.max)
 }
 
 // check returns an error if a value is negative, or if it is out of range and the range is not
 // lenient.
-func (s valueRange) check(name string, value float64) error {
-	if math.IsInf(s.max, 1) {
+func (r valueRange) check(name string, value float64) error {
+	if math.IsInf(r.max, 1) {
 		return errorIf(name, value, value < 0, "0 or a positive number")
 	}
-	return errorIf(name, value, value < 0 || !s.lenient && s.excludes(value), "a number "+s.String())
+	outOfRange := !r.lenient && r.excludes(value)
+	return errorIf(name, value, value < 0 || outOfRange, "a number "+r.String())
 }
 
 // errorIf returns an error about a setting if the condition is true, and nil otherwise. The error

@@ -32,7 +32,7 @@ func alertSpecs() []alertSpec {
 // alert declares an alert with a settings key, default settings, and a function that builds rules
 // from the settings.
 func alert[S settings](key string, defaults S, form func(selection, S)) alertSpec {
-	return alertSpec{key: key, defaults: defaults, addRules: func(b *builder, r alertSpec) { addWithOverrides(b, r, form) }}
+	return alertSpec{key: key, defaults: defaults, addRules: func(b *builder, spec alertSpec) { addWithOverrides(b, spec, form) }}
 }
 
 // singleRule declares an alert that has one rule with the given condition and texts. No rule is
@@ -63,9 +63,9 @@ func removed(key string, perBot bool) alertSpec {
 
 // namedAs makes the alert fire under another alert's name. Disabling the other alert also disables
 // this one.
-func (r alertSpec) namedAs(name string) alertSpec {
-	r.name = name
-	return r
+func (spec alertSpec) namedAs(name string) alertSpec {
+	spec.name = name
+	return spec
 }
 
 // Alerts maps each alert's key to its settings, which have the same type as the alert's defaults.
@@ -84,13 +84,14 @@ func Settings[S settings](alerts Alerts, key string) S {
 // library can check keys and types.
 func (a Alerts) asStruct() reflect.Value {
 	var fields []reflect.StructField
-	for _, r := range alertSpecs() {
-		if s := a[r.key]; s != nil {
-			tag := r.key
+	for _, spec := range alertSpecs() {
+		if s := a[spec.key]; s != nil {
+			tag := spec.key
 			if _, ok := s.(Removed); ok {
 				tag += ",omitempty"
 			}
-			fields = append(fields, reflect.StructField{Name: r.key, Type: reflect.TypeOf(s), Tag: reflect.StructTag(fmt.Sprintf("yaml:%q", tag))})
+			fields = append(fields, reflect.StructField{Name: spec.key, Type: reflect.TypeOf(s),
+				Tag: reflect.StructTag(fmt.Sprintf("yaml:%q", tag))})
 		}
 	}
 	v := reflect.New(reflect.StructOf(fields)).Elem()
@@ -126,9 +127,9 @@ func (a Alerts) MarshalYAML() (any, error) { return a.asStruct().Interface(), ni
 // alert whose name it uses is disabled.
 func (a Alerts) propagateDisabled() Alerts {
 	a = maps.Clone(a)
-	for _, r := range alertSpecs() {
-		if r.name != "" && a[r.key] != nil && a[r.name].common().Disabled {
-			a.set(r.key, "Disabled", true)
+	for _, spec := range alertSpecs() {
+		if spec.name != "" && a[spec.key] != nil && a[spec.name].common().Disabled {
+			a.set(spec.key, "Disabled", true)
 		}
 	}
 	return a
@@ -156,25 +157,25 @@ type selection struct {
 
 // addWithOverrides builds an alert's rules once with the general settings, and once for each
 // override that changes them.
-func addWithOverrides[S settings](b *builder, r alertSpec, form func(selection, S)) {
-	rest := selection{builder: b, spec: r, scope: b.scope}
-	all := Settings[S](b.cfg.Alerts, r.key)
+func addWithOverrides[S settings](b *builder, spec alertSpec, form func(selection, S)) {
+	rest := selection{builder: b, spec: spec, scope: b.scope}
+	all := Settings[S](b.cfg.Alerts, spec.key)
 	var own []func()
 	add := func(sel selection, where string, s S) {
 		if err := checkSettings(s); err != nil {
-			b.errs = append(b.errs, fmt.Errorf("%salerts.%s.%w", where, r.key, err))
+			b.errs = append(b.errs, fmt.Errorf("%salerts.%s.%w", where, spec.key, err))
 			return
 		}
 		sel.settings = s
 		form(sel, s)
 	}
-	for _, i := range b.overrideOrder(r.key) {
+	for _, i := range b.overrideOrder(spec.key) {
 		o := &b.cfg.Overrides[i]
-		changed, ok := o.Alerts[r.key].(S)
+		changed, ok := o.Alerts[spec.key].(S)
 		if !ok || reflect.DeepEqual(changed, all) {
 			continue
 		}
-		sel := selection{builder: b, spec: r, scope: b.scope, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
+		sel := selection{builder: b, spec: spec, scope: b.scope, override: strings.TrimSpace(o.Bot + " " + o.Channel)}
 		for _, earlier := range rest.except {
 			if o.overlaps(earlier) {
 				sel.except = append(sel.except, earlier)

@@ -97,8 +97,8 @@ func Defaults() Config {
 
 		OptionalRecords: true, // existing installations may query these series
 	}
-	for _, r := range alertSpecs() {
-		c.Alerts[r.key] = r.defaults
+	for _, spec := range alertSpecs() {
+		c.Alerts[spec.key] = spec.defaults
 	}
 	return c
 }
@@ -119,9 +119,9 @@ func (c *Config) UnmarshalYAML(decode func(any) error) error {
 		type plain Override
 		o := &c.Overrides[i]
 		o.Alerts = Alerts{}
-		for _, r := range alertSpecs() {
-			if r.perBot {
-				o.Alerts[r.key] = c.Alerts[r.key]
+		for _, spec := range alertSpecs() {
+			if spec.perBot {
+				o.Alerts[spec.key] = c.Alerts[spec.key]
 			}
 		}
 		if err := o.decode((*plain)(o)); err != nil {

@@ -204,13 +204,14 @@ func explainYAMLError(text string, file *yaml.Node, settings reflect.Type) strin
 	}
 	name := ""
 	walkYAML(file, "", func(path string, n *yaml.Node) bool {
-		found := fmt.Sprint(n.Line) == line && strings.HasPrefix(n.Value, value) && (tag == "" || n.ShortTag() == tag)
+		found := fmt.Sprint(n.Line) == line && strings.HasPrefix(n.Value, value) && n.ShortTag() == tag
 		if found {
 			name = path
 			value = n.Value
 		}
 		// A block mapping starts on the line of its first key, so the invalid value may be nested in it.
-		return found && (n.Kind != yaml.MappingNode || !startsWithMapping(n))
+		nested := n.Kind == yaml.MappingNode && startsWithMapping(n)
+		return found && !nested
 	})
 	problem := "invalid value"
 	if value != "" {

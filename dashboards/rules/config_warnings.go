@@ -36,11 +36,11 @@ func (c *Config) Check(w *Warnings) error {
 		return err
 	}
 	c.warnAboutBudgets(w)
-	for _, r := range alertSpecs() {
-		warnAboutNumbers(w, "rules.alerts."+r.key, c.Alerts[r.key], r.defaults)
+	for _, spec := range alertSpecs() {
+		warnAboutNumbers(w, "rules.alerts."+spec.key, c.Alerts[spec.key], spec.defaults)
 		for i, o := range c.Overrides {
-			if s := o.Alerts[r.key]; s != nil {
-				warnAboutNumbers(w, fmt.Sprintf("rules.overrides[%d].alerts.%s", i, r.key), s, c.Alerts[r.key])
+			if s := o.Alerts[spec.key]; s != nil {
+				warnAboutNumbers(w, fmt.Sprintf("rules.overrides[%d].alerts.%s", i, spec.key), s, c.Alerts[spec.key])
 			}
 		}
 	}
@@ -60,7 +60,9 @@ func warnAboutNumbers(w *Warnings, path string, s, inherited settings) {
 		if f.Type.Kind() != reflect.Float64 || f.Tag.Get("deprecated") != "" {
 			continue
 		}
-		value, name, allowed := v.FieldByIndex(f.Index).Float(), path+"."+f.Tag.Get("yaml"), rangeOf(f)
+		value := v.FieldByIndex(f.Index).Float()
+		name := path + "." + f.Tag.Get("yaml")
+		allowed := rangeOf(f)
 		inheritedValue := parent.FieldByIndex(f.Index).Float()
 		switch {
 		case math.Float64bits(value) == math.Float64bits(inheritedValue): // skip inherited values; compare bits because NaN != NaN

@@ -137,7 +137,8 @@ func (a *Alert) grafanaRule(cfg Config) grafanaRule {
 		r.KeepFiringFor = a.KeepFiring.String()
 	}
 	if p, ok := cfg.Panels[a.Key]; ok { // Grafana shows the alert on this panel and links to it
-		r.Annotations["__dashboardUid__"], r.Annotations["__panelId__"] = p.Dashboard, fmt.Sprint(p.ID)
+		r.Annotations["__dashboardUid__"] = p.Dashboard
+		r.Annotations["__panelId__"] = fmt.Sprint(p.ID)
 	}
 	return r
 }
@@ -164,12 +165,14 @@ var (
 // uid returns the alert's Grafana UID, such as bot-csat-low for BotCSATLow. Grafana allows 40
 // characters, so longer UIDs are truncated and end in a hash.
 func (a *Alert) uid() string {
+	const maxLength = 40
+	const hashLength = len("-01234567")
 	s := strings.ToLower(wordStart.ReplaceAllString(a.Name+" "+a.Suffix, "$1$3-$2$4"))
 	s = strings.Trim(notInUID.ReplaceAllString(s, "-"), "-")
-	if len(s) <= 40 {
+	if len(s) <= maxLength {
 		return s
 	}
 	h := fnv.New32a()
 	_, _ = h.Write([]byte(s))
-	return fmt.Sprintf("%s-%08x", strings.TrimRight(s[:31], "-"), h.Sum32())
+	return fmt.Sprintf("%s-%08x", strings.TrimRight(s[:maxLength-hashLength], "-"), h.Sum32())
 }

@@ -298,12 +298,14 @@ func (sel selection) noAnswers(s NoAnswers) {
 // would have cost at last week's cost per chat. It prevents false alerts after a holiday, when last
 // week's totals were low. With few or no chats, the second baseline is the week's average cost.
 func (sel selection) costHigh(s Spend) {
-	cost, in := collectors.Cost.Numerator, collectors.Currency // costs in different currencies cannot be added
+	cost := collectors.Cost.Numerator
+	in := collectors.Currency // costs in different currencies cannot be added
 	above := func(usual promql.Expr) promql.Expr {
 		limit := promql.Number(s.Factor).Mul(usual).Add(promql.Number(s.Above))
 		return sel.count(cost, s.Window, 0, in).Compare(">", limit)
 	}
-	chats, calls := collectors.Chats.Numerator, sel.count(collectors.AllLLMCalls.Numerator, s.Window, 0)
+	chats := collectors.Chats.Numerator
+	calls := sel.count(collectors.AllLLMCalls.Numerator, s.Window, 0)
 	parts := round(week.seconds() / s.Window.seconds())
 	part := sel.count(chats, week, s.Window).Div(sel.count(chats, s.Window, 0)).Where("<", parts).
 		Or(promql.Number(0).Mul(calls).Add(promql.Number(parts)))

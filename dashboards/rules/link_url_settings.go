@@ -71,7 +71,10 @@ func isAbsolute(address string) bool {
 		return true
 	}
 	u, err := url.Parse(templateAction.ReplaceAllString(address, "0"))
-	return err == nil && u.Host != "" && (u.Scheme == "http" || u.Scheme == "https")
+	if err != nil || u.Host == "" {
+		return false
+	}
+	return u.Scheme == "http" || u.Scheme == "https"
 }
 
 // isTemplate reports whether Prometheus can parse a text as the template of an annotation.

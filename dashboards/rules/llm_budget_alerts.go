@@ -193,7 +193,9 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 				if b.Bot == "" {
 					a.Expr = a.Expr.WithLabel(BudgetName, b.subject())
 				}
-				a.Summary, a.Description, a.Cause = placeholders.Replace(a.Summary), placeholders.Replace(a.Description), cmp.Or(a.Cause, s.details())
+				a.Summary = placeholders.Replace(a.Summary)
+				a.Description = placeholders.Replace(a.Description)
+				a.Cause = cmp.Or(a.Cause, s.details())
 				a.Suffix = " " + name
 				a.Labels = map[string]string{BudgetName.Name: name}
 				a.Dashboard = s.callsBy

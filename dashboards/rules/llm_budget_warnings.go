@@ -73,7 +73,8 @@ func (b Budget) impossibleValue(m *labels.Matcher, all []*labels.Matcher) string
 	if m.Type != labels.MatchEqual {
 		return ""
 	}
-	if slices.Contains(collectors.LLMMonthCost.LabelNames(), m.Name) && (m.Value == "" || m.Value != event.Normalize(m.Value)) {
+	neverExposed := m.Value == "" || m.Value != event.Normalize(m.Value)
+	if neverExposed && slices.Contains(collectors.LLMMonthCost.LabelNames(), m.Name) {
 		return fmt.Sprintf("the %s label is never empty and has no extra whitespace, so the budget alerts never fire; correct the value", m.Name)
 	}
 	for _, other := range all {

@@ -100,6 +100,7 @@ func (a shareAlert) description(w Duration) string {
 // window would keep the alert firing long after the problem ends. Its rule therefore also resolves
 // once recent data is back below the threshold.
 func (a shareAlert) high(sel selection, s Share) {
+	const longWindow = 6 * hour
 	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
 	prefix := cmp.Or(a.prefix, botChannelPrefix)
 	minCountOf := a.minCountOf
@@ -108,8 +109,9 @@ func (a shareAlert) high(sel selection, s Share) {
 	}
 	for _, w := range s.Windows {
 		e := sel.ratio(a.kpi, w, 0, a.per...).Where(">", s.Above)
-		lately, recovery := "", ""
-		if last := w / 4; w >= 6*hour {
+		var lately, recovery string
+		if w >= longWindow {
+			last := w / 4
 			recent := sel.ratio(a.kpi, last, 0, a.per...)
 			if w < day {
 				e = sel.withMinCount(e.And(recent.Where(">", s.Above)), minCountOf, last, 0, s.MinCount/4, a.per...)

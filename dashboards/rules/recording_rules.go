@@ -108,7 +108,9 @@ var records = []struct {
 }
 
 func (b *builder) satisfaction(windows []Duration) {
-	votes, name, score := count(collectors.Votes.Numerator), collectors.CSATScore.Name, collectors.CSATVotes.Label("score").Name
+	votes := count(collectors.Votes.Numerator)
+	name := collectors.CSATScore.Name
+	score := collectors.CSATVotes.Label("score").Name
 	changes := count(collectors.All(collectors.CSATChanges), collectors.CSATChanges.Label("from"), collectors.CSATChanges.Label("to"))
 	standing := count(collectors.AverageScore.Numerator).as(collectors.CSATScore, "_standing_sum")
 	offered := count(collectors.ResponseRate.Denominator)

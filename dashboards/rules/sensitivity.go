@@ -46,15 +46,15 @@ func (a Adaptive) tolerance() float64 {
 func (a Alerts) resolveSensitivity() Alerts {
 	a = maps.Clone(a)
 	specs := alertSpecs()
-	for _, r := range specs {
-		s, ok := a[r.key].(adaptiveSettings)
+	for _, spec := range specs {
+		s, ok := a[spec.key].(adaptiveSettings)
 		if !ok {
 			continue
 		}
 		sensitivity := s.adaptive().Sensitivity
-		tuned := isTuned(a[r.key], r.defaults)
+		tuned := isTuned(a[spec.key], spec.defaults)
 		// The comparison with usual values replaces a rule that fires under the alert's name.
-		replaced := slices.IndexFunc(specs, func(other alertSpec) bool { return other.name == r.key })
+		replaced := slices.IndexFunc(specs, func(other alertSpec) bool { return other.name == spec.key })
 		if replaced >= 0 && a[specs[replaced].key] != specs[replaced].defaults {
 			tuned = true
 		}
@@ -64,7 +64,7 @@ func (a Alerts) resolveSensitivity() Alerts {
 		case sensitivity == sensitivityAuto:
 			sensitivity = sensitivityNormal
 		}
-		a.set(r.key, "Sensitivity", sensitivity)
+		a.set(spec.key, "Sensitivity", sensitivity)
 		if replaced >= 0 && sensitivity != sensitivityOff {
 			a.set(specs[replaced].key, "Disabled", true)
 		}
