@@ -124,7 +124,7 @@ func TestLLMFiltersApplyUnlessThePanelSaysOtherwise(t *testing.T) {
 }
 
 func TestCostPanelsShowNoFalseZero(t *testing.T) {
-	boards, err := All(Defaults())
+	boards, err := defaultDashboards()
 	require.NoError(t, err)
 	checked := 0
 	for _, d := range boards {

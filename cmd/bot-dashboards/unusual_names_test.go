@@ -72,7 +72,11 @@ func TestEveryVariableSelectsUnusualNames(t *testing.T) {
 				unsupported = `"`
 			}
 			checked := 0
-			for _, name := range unusualNames {
+			names := unusualNames
+			if testing.Short() { // one name that contains all others
+				names = []string{strings.ReplaceAll(strings.Join(names, " "), unsupported, "")}
+			}
+			for _, name := range names {
 				if strings.Contains(name, unsupported) {
 					continue
 				}
@@ -84,7 +88,7 @@ func TestEveryVariableSelectsUnusualNames(t *testing.T) {
 					exact := slices.ContainsFunc(matchersOf(t, selected, v.Name), func(m *labels.Matcher) bool {
 						return m.Matches(name) && !m.Matches("ab")
 					})
-					assert.True(t, exact, "%s: %s does not select only %s", d.UID, selected, name)
+					require.True(t, exact, "%s: %s does not select only %s", d.UID, selected, name)
 					checked++
 				}
 			}
@@ -113,14 +117,14 @@ func TestEveryKeyColumnShowsAndLinksUnusualNames(t *testing.T) {
 				for _, column := range table.Columns {
 					style := grafanatest.StyleOf(p, "", column)
 					if table.Rows[0][column] == name && !style.Hidden && column != "Runbook" {
-						assert.Equal(t, name, style.Format(name), "%s: %s: %s", d.UID, *p.Title, column)
+						require.Equal(t, name, style.Format(name), "%s: %s: %s", d.UID, *p.Title, column)
 						cells++
 					}
 					for _, link := range style.Links {
 						for _, m := range linkVariable.FindAllStringSubmatch(s.ResolveLink(p, link, column, table.Rows[0]), -1) {
 							selected, err := url.QueryUnescape(m[1])
 							require.NoError(t, err)
-							assert.Equal(t, name, selected, "%s: %s: link of %s", d.UID, *p.Title, column)
+							require.Equal(t, name, selected, "%s: %s: link of %s", d.UID, *p.Title, column)
 							links++
 						}
 					}

@@ -59,7 +59,13 @@ func (p *randomHistory) weekBefore(ago, quantity string) float64 {
 	return p.sampled(day7, "1h", quantity, ago)
 }
 
-func (p *randomHistory) samples(text string) int { return int(parseDuration(p.t, text) / p.interval) }
+func (p *randomHistory) samples(text string) int {
+	d, err := time.ParseDuration(text)
+	if err != nil { // parseDuration is too slow for the inner loops
+		p.t.Fatal(err)
+	}
+	return int(d / p.interval)
+}
 
 // gauge returns the current value of a quantity that is used as a gauge.
 func (p *randomHistory) gauge(quantity string) float64 {

@@ -14,7 +14,7 @@ import (
 )
 
 func TestThresholdsFileHoldsTheDefaults(t *testing.T) {
-	files, err := Generate(Defaults())
+	files, err := defaultFiles()
 	require.NoError(t, err)
 	doc := struct{ Rules Config }{Config{Folder: Defaults().Folder, Alerts: Alerts{}}}
 	for name, s := range Defaults().Alerts {
@@ -25,7 +25,7 @@ func TestThresholdsFileHoldsTheDefaults(t *testing.T) {
 }
 
 func TestThresholdsFileExplainsEveryGeneralSetting(t *testing.T) {
-	files, err := Generate(Defaults())
+	files, err := defaultFiles()
 	require.NoError(t, err)
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[Config]()) {
 		if doc := f.Tag.Get("doc"); doc != "" {
@@ -35,7 +35,7 @@ func TestThresholdsFileExplainsEveryGeneralSetting(t *testing.T) {
 }
 
 func TestChangedDeprecatedSettingsAreReported(t *testing.T) {
-	files, err := Generate(Defaults())
+	files, err := defaultFiles()
 	require.NoError(t, err)
 	text := string(files[thresholdsFile])
 	dead := regexp.MustCompile(`(\w+): (\d+) # Deprecated since 0.2.0 and has no effect`).FindAllStringSubmatchIndex(text, -1)

@@ -42,6 +42,12 @@ func TestOptionalRecordingRulesStayUnlessTurnedOff(t *testing.T) {
 	require.NoError(t, err)
 	for _, settings := range []string{"{}", "grafana_url: https://grafana.example.com", "optional_recording_rules:", "optional_recording_rules: true"} {
 		t.Run(settings, func(t *testing.T) {
+			cfg, err := decodeConfig(settings)
+			require.NoError(t, err)
+			require.True(t, cfg.OptionalRecords)
+			if settings != "{}" && testing.Short() {
+				return
+			}
 			require.Subset(t, recordedNames(manifestGroups(t, settings)), strings.Fields(string(released)))
 		})
 	}
@@ -52,7 +58,7 @@ func TestOptionalRecordingRulesStayUnlessTurnedOff(t *testing.T) {
 func TestTurningOffOptionalRecordingRulesRemovesOnlyTheirFile(t *testing.T) {
 	const file = rulesDir + "bot-recorded.yml"
 	cfg := Defaults().withExampleBudget()
-	with, err := Generate(cfg)
+	with, err := filesWithBudget()
 	require.NoError(t, err)
 	cfg.OptionalRecords = false
 	without, err := Generate(cfg)

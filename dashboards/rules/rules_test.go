@@ -6,6 +6,7 @@ import (
 	"regexp"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"text/template"
 	"time"
@@ -17,6 +18,12 @@ import (
 )
 
 const deploy = "../../deploy"
+
+// Generated files that tests share and must not modify.
+var (
+	defaultFiles    = sync.OnceValues(func() (map[string][]byte, error) { return Generate(Defaults()) })
+	filesWithBudget = sync.OnceValues(func() (map[string][]byte, error) { return Generate(Defaults().withExampleBudget()) })
+)
 
 // The rules stay within Mimir's default limits and Amazon's limit on file size, even with
 // overrides.
@@ -138,7 +145,7 @@ func TestAlertsAreShortAndReadRawMetrics(t *testing.T) {
 		require.LessOrEqual(t, len(a.expr), 800, a.Name)
 		require.NotContains(t, a.expr, "job_bot_channel:", a.Name)
 	}
-	files, err := Generate(Defaults())
+	files, err := defaultFiles()
 	require.NoError(t, err)
 	for path, b := range files {
 		if strings.HasPrefix(path, rulesDir) {
@@ -151,7 +158,7 @@ func TestAlertsAreShortAndReadRawMetrics(t *testing.T) {
 }
 
 func TestGrafanaProvisioningFileIsValid(t *testing.T) {
-	files, err := Generate(Defaults().withExampleBudget())
+	files, err := filesWithBudget()
 	require.NoError(t, err)
 	text := string(files[grafanaFile])
 	require.NotContains(t, text, "$", "provisioning would expand it as an environment variable")

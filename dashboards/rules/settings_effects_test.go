@@ -110,7 +110,7 @@ func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
 
 		"optional_recording_rules": {"false", []string{recorded, operator}},
 	}
-	was, err := Generate(Defaults())
+	was, err := defaultFiles()
 	require.NoError(t, err)
 	for _, f := range reflect.VisibleFields(reflect.TypeFor[Config]()) {
 		name := f.Tag.Get("yaml")
@@ -183,7 +183,7 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 // The alert reference and thresholds.yml each describe every alert once and list all of its
 // conditions. In addition, thresholds.yml explains each setting.
 func TestAlertsAndSettingsAreDocumented(t *testing.T) {
-	files, err := Generate(Defaults())
+	files, err := defaultFiles()
 	require.NoError(t, err)
 	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
