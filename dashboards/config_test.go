@@ -1,0 +1,71 @@
+package dashboards
+
+import (
+	"io"
+	"strings"
+	"testing"
+	"testing/iotest"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+)
+
+func TestDoubtfulColorThresholdsGetWarnings(t *testing.T) {
+	const outOfRange = "; panel colors will be misleading; use a value between 0 and 1, such as 0.6 for 60%"
+	for text, want := range map[string]rules.Warnings{
+		"containment: {warning: 1, critical: 0}":     nil,
+		"containment: {warning: 0.5, critical: 0.5}": nil,
+		"containment: {warning: 1.01}":               {"thresholds.containment.warning is 1.01" + outOfRange},
+		"csat_response: {critical: -0.01}":           {"thresholds.csat_response.critical is -0.01" + outOfRange},
+		"containment: {warning: .nan, critical: 0}":  {"thresholds.containment.warning is NaN" + outOfRange},
+		"containment: {warning: 0.4, critical: 0.6}": {"thresholds.containment.critical is 0.6; panel colors will be misleading, " +
+			"because lower values are worse; use a value no higher than the warning threshold (0.4)"},
+	} {
+		t.Run(text, func(t *testing.T) {
+			_, warnings, err := Load(strings.NewReader("thresholds: {" + text + "}"))
+			require.NoError(t, err)
+			require.Equal(t, want, warnings)
+		})
+	}
+}
+
+func TestLoadRejectsInvalidSettings(t *testing.T) {
+	for text, want := range map[string]string{
+		"value: {amount: -0.5, bots: {shop: 0}}":  "value.amount is -0.5; it must not be negative",
+		"rules: {confidence: 1}":                  "confidence: invalid value 1; expected a number above 0 and below 1, such as 0.95",
+		"thresholds: {containment: {warning: x}}": `line 1: thresholds.containment.warning: invalid value "x"; expected a number, such as 0.3 or 100`,
+		"value: {amount: 1.500}":                  "line 1: value.amount: ambiguous amount 1.500; write either 1500 or 1.5",
+	} {
+		t.Run(text, func(t *testing.T) {
+			_, _, err := Load(strings.NewReader(text))
+			require.EqualError(t, err, "invalid dashboard configuration: "+want)
+		})
+	}
+	_, _, err := Load(iotest.ErrReader(io.ErrClosedPipe))
+	require.ErrorIs(t, err, io.ErrClosedPipe)
+}
+
+func TestGenerateRejectsInvalidRuleSettings(t *testing.T) {
+	cfg := Defaults()
+	cfg.Rules.Confidence = 2
+	_, err := Generate(cfg)
+	require.ErrorContains(t, err, "confidence: invalid value 2")
+}
+
+func TestDeprecatedListsRuleAndThresholdSettings(t *testing.T) {
+	cfg, _, err := Load(strings.NewReader("{thresholds: {least_count: {a: 1}}, rules: {held_above: 7}}"))
+	require.NoError(t, err)
+	require.Equal(t, []string{"rules.held_above (since 0.2.0)", "thresholds.least_count (since 0.2.0)"}, cfg.Deprecated())
+}
+
+func TestSelectorIsRepairedOrIgnored(t *testing.T) {
+	const remedy = `; use label matchers such as namespace="bots", and put single quotes around them in a shell`
+	var warnings rules.Warnings
+	require.Equal(t, `a="b",c=~"d|e",f!="g",h!~"i"`, RepairSelector("a=b,c=~d|e,f!= g,h!~i", &warnings))
+	require.Empty(t, RepairSelector("my bots", &warnings))
+	require.Equal(t, rules.Warnings{
+		`selector is "a=b,c=~d|e,f!= g,h!~i"; it is read as a="b",c=~"d|e",f!="g",h!~"i"` + remedy,
+		`selector is "my bots"; it is ignored because it is not valid PromQL, so the queries select all exporters` + remedy,
+	}, warnings)
+}
