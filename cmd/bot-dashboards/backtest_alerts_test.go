@@ -71,6 +71,10 @@ func TestBacktestStepDependsOnTheWindowAndThePendingPeriod(t *testing.T) {
 	}{
 		"the pending period limits the step":        {"1d", "", 3 * m, 3 * m, 3 * m},
 		"a short window limits the step":            {"20m", "", 3 * m, 2 * m, 3 * m},
+		"no pending period":                         {"1d", "", 0, 10 * m, 0},
+		"whole minutes":                             {"25m", "", 0, 2 * m, 0},
+		"at least a minute":                         {"5m", "", 0, m, 0},
+		"usual values in 90 minutes":                {"90m", "usual", m, m, m},
 		"a fixed threshold with a short wait":       {"1d", "", m, m, m},
 		"usual values in half an hour":              {"30m", "usual", m, m, m},
 		"usual values in three hours":               {"3h", "usual", m, 3 * m, 0},
