@@ -94,7 +94,7 @@ rules:
     BotNegativeFeedbackHigh: {above: 0.375}
     BotChatsAbandoned: {above: .nan}
     BotHandoverWaitLong: {quantile: 0.6, above: 7m, min_count: 11}
-    BotAnswersSlow: {quantile: 0.8, above: 13s}
+    BotAnswersSlow: {quantile: 0.5, above: 13s}
     BotCSATLow: {below: 2.9}
     BotCheckpointStale: {above: 17m}
     BotReceiverLagging: {above: 19m}

@@ -1,7 +1,9 @@
 package main
 
 import (
+	"io"
 	"os"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -27,4 +29,13 @@ func TestEveryCommandHasAValidExample(t *testing.T) {
 	t.Chdir(t.TempDir())
 	require.NoError(t, os.WriteFile("dashboards.yml", nil, 0o600)) // --config requires an existing file
 	manualtest.CheckExamples(t, installedManual)
+}
+
+func TestManPageIsPrintedOnRequest(t *testing.T) {
+	args := []string{"--help-man"}
+	want, ok := installedManual().Requested(args)
+	require.True(t, ok)
+	var out strings.Builder
+	require.NoError(t, run(t.Context(), args, &out, io.Discard))
+	require.Equal(t, want, out.String())
 }

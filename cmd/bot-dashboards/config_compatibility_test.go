@@ -123,7 +123,7 @@ func numberedLabels(n int) string {
 func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
 	for i, c := range releasedSettings {
 		t.Run(c.name, func(t *testing.T) {
-			if i%8 != 0 { // every test case generates all files, so -short runs only every eighth
+			if i%32 != 0 { // every test case generates all files, so -short runs only a sample
 				testutil.Slow(t)
 			}
 			dir := t.TempDir()
@@ -190,18 +190,4 @@ func TestWarningsGoToStandardErrorAndTheCommandSucceeds(t *testing.T) {
 	cmd.Stderr = &stderr
 	require.NoError(t, cmd.Run())
 	require.Contains(t, stderr.String(), `bot-dashboards: warning: selector is "namespace=bots"`)
-}
-
-func TestOutputDirectoryMayContainPatternCharacters(t *testing.T) {
-	dir := filepath.Join(t.TempDir(), "rules[new")
-	require.NoError(t, run(t.Context(), []string{"generate", "--out", dir}, io.Discard, io.Discard))
-	require.FileExists(t, filepath.Join(dir, rulesManifest))
-}
-
-func TestUnreadableRuleFileOfAnotherProgramIsSkipped(t *testing.T) {
-	dir := t.TempDir()
-	rules := filepath.Join(dir, "prometheus", "rules")
-	require.NoError(t, os.MkdirAll(rules, 0o755))
-	require.NoError(t, os.Symlink("missing", filepath.Join(rules, "bot-mine.yml")))
-	require.NoError(t, run(t.Context(), []string{"generate", "--out", dir}, io.Discard, io.Discard))
 }

@@ -13,7 +13,7 @@ import (
 // Running generate again deletes obsolete alerts from Grafana and empties the rule files that only
 // earlier releases needed.
 func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
-	dir := t.TempDir()
+	dir := filepath.Join(t.TempDir(), "rules[new") // the name must not be read as a pattern
 	path := func(name string) string { return filepath.Join(dir, filepath.FromSlash(name)) }
 	write := func(name, text string) string {
 		require.NoError(t, os.MkdirAll(filepath.Dir(path(name)), 0o755))
@@ -34,6 +34,7 @@ func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
 	const head = "# Generated from the metric definitions; do not edit.\n"
 	old := write("prometheus/rules/bot-former.yml", head+"groups: [{name: former}]\n")
 	write("prometheus/rules/bot-mine.yml", "groups: [{name: mine}]\n")
+	require.NoError(t, os.Symlink("missing", path("prometheus/rules/bot-dangling.yml"))) // unreadable files are skipped
 
 	output, err := generate("--config", write("settings.yml", "rules:\n  grafana_url: https://grafana.example.com\n  held_above: 7\n"+
 		"  overrides: [{bot: shop, alerts: {BotCSATLow: {below: 2}}}]\n"))

@@ -16,6 +16,8 @@ import (
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // changeValue sets a setting to a different valid value.
@@ -89,6 +91,7 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 }
 
 func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
+	testutil.Slow(t)
 	const rules, recorded, operator, managed = "prometheus/rules", "prometheus/rules/bot-recorded.yml", operatorFile, grafanaFile
 	files := map[string]struct {
 		value string
@@ -208,6 +211,23 @@ func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 			if doc := f.Tag.Get("doc"); doc != "" && f.Tag.Get("deprecated") == "" {
 				require.Regexp(t, `(?m)^ +`+f.Tag.Get("yaml")+`: .* # `+regexp.QuoteMeta(doc)+`$`, settings)
 			}
+		}
+	}
+}
+
+func TestGeneralSettingsReachTheGeneratedFiles(t *testing.T) {
+	cfg, err := decodeConfig(`{anchored: true, namespace: bots, labels: {team: shop}, datasource: mimir, optional_recording_rules: false,
+  grafana_url: "https://grafana.example.com", runbook_url: "https://wiki.example.com", alerts: {BotMemoryNearLimit: 7}}`)
+	require.NoError(t, err)
+	files, err := Generate(cfg)
+	require.NoError(t, err)
+	for file, texts := range map[string][]string{
+		operatorFile:   {"] anchored", "\n  namespace: bots\n", "\n    team: shop\n", "https://grafana.example.com/d/", "https://wiki.example.com/BotSilent.md"},
+		grafanaFile:    {"] anchored", "datasourceUid: mimir\n", "https://grafana.example.com/d/"},
+		thresholdsFile: {"\n  anchored: true #", "\n    BotMemoryNearLimit: 7\n"},
+	} {
+		for _, text := range texts {
+			assert.True(t, strings.Contains(string(files[file]), text), "%s must contain %q", file, text)
 		}
 	}
 }
