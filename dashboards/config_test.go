@@ -2,12 +2,14 @@ package dashboards
 
 import (
 	"io"
+	"math"
 	"strings"
 	"testing"
 	"testing/iotest"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
@@ -68,4 +70,11 @@ func TestSelectorIsRepairedOrIgnored(t *testing.T) {
 		`selector is "a=b,c=~d|e,f!= g,h!~i"; it is read as a="b",c=~"d|e",f!="g",h!~"i"` + remedy,
 		`selector is "my bots"; it is ignored because it is not valid PromQL, so the queries select all exporters` + remedy,
 	}, warnings)
+}
+
+func TestInfiniteColorThresholdIsIgnored(t *testing.T) {
+	cfg := Defaults()
+	cfg.Thresholds.Containment.Warning = math.Inf(1)
+	_, ok := newBoard(cfg, chatsModule(), nil, nil).limitOf(collectors.Containment)
+	require.False(t, ok, "JSON cannot encode the threshold")
 }

@@ -151,3 +151,9 @@ func TestInvalidQueryNamesItsDashboardAndPanel(t *testing.T) {
 	_, err := b.build()
 	require.ErrorContains(t, err, `dashboard bot-chats: panel "Open": `)
 }
+
+// A panel that reuses another panel's queries refers to it by this ID.
+func TestPanelsOfOneLineHaveDifferentTemporaryIDs(t *testing.T) {
+	b := newBoard(Defaults(), chatsModule(), nil, nil)
+	require.NotEqual(t, *b.stat("First", "").Id, *b.stat("Second", "").Id)
+}

@@ -56,3 +56,8 @@ func TestOnlyStepsOfAnEarlierPeriodLookBack(t *testing.T) {
 	require.False(t, chats.Increase(Interval).LooksBack())
 	require.False(t, chats.Ago("7d").Increase(Range).LooksBack())
 }
+
+func TestLabelsMistakenForReplicaLabelsStayAvailableForGrouping(t *testing.T) {
+	scope := Scope{Replicas: []string{"instance", "job", "bot", "le"}}
+	require.Equal(t, []string{"bot", "channel", "job", "le", "partition"}, scope.Of(collectors.CSATScore).Buckets().Now().Labels())
+}
