@@ -123,7 +123,8 @@ func (f *tokenFile) read() (*tokenList, error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if !bytes.Equal(text, f.text) {
-		f.text, f.list = text, parseTokens(text)
+		f.text = text
+		f.list = parseTokens(text)
 		for _, warning := range f.list.warnings {
 			f.log.Warn("token file has weak or invalid tokens", "file", f.path, "warning", warning)
 		}

@@ -28,7 +28,8 @@ func (s *server) ingestCloudEvents(r *request) error {
 	header := cloudEventHeaders(r.Header)
 	payloads := [][]byte{text}
 	if event.IsStructured(header) {
-		header, payloads = nil, splitJSON(text) // each event of a batch becomes a separate message
+		header = nil
+		payloads = splitJSON(text) // each event of a batch becomes a separate message
 	}
 	decoder, _ := s.decoders.Get().(*event.Decoder)
 	if decoder == nil {

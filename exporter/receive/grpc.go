@@ -83,7 +83,8 @@ func (b *requestBody) openGRPCMessage(h http.Header) (err error) {
 	if _, err := io.ReadFull(b.source, prefix[:]); err != nil {
 		return b.explain(err, "failed to read the prefix of the gRPC message: %s")
 	}
-	flag, size := prefix[0], int64(binary.BigEndian.Uint32(prefix[1:]))
+	flag := prefix[0]
+	size := int64(binary.BigEndian.Uint32(prefix[1:]))
 	switch {
 	case flag > 1:
 		return badRequest("invalid gRPC message: the compression flag must be 0 or 1; check that the sender uses gRPC")

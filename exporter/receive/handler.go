@@ -218,8 +218,11 @@ func (s *server) registerMetrics(registerer prometheus.Registerer, mux *http.Ser
 		return v
 	}
 	s.diagnostics = diagnostics.New(s.Chats.HandoverTools, time.Now)
-	s.received, s.rejected, s.ignored.counter = vector(self.ReceivedEvents), vector(self.ReceiverRejected), vector(self.IgnoredSpans)
-	s.pricer.unpriced, s.pricer.unpricedModels = vector(self.UnpricedCalls), metric.NewLimit(self.UnpricedCalls.Label("model").Limit)
+	s.received = vector(self.ReceivedEvents)
+	s.rejected = vector(self.ReceiverRejected)
+	s.ignored.counter = vector(self.IgnoredSpans)
+	s.pricer.unpriced = vector(self.UnpricedCalls)
+	s.pricer.unpricedModels = metric.NewLimit(self.UnpricedCalls.Label("model").Limit)
 	s.evicted = vector(self.EvictedTraces)
 	if registerer == nil {
 		registry := prometheus.NewRegistry()

@@ -32,7 +32,8 @@ func (s *server) ingestScores(r *request) error {
 	if err != nil {
 		return err
 	}
-	list, isArray := []json.RawMessage{text}, bytes.HasPrefix(bytes.TrimSpace(text), []byte("["))
+	list := []json.RawMessage{text}
+	isArray := bytes.HasPrefix(bytes.TrimSpace(text), []byte("["))
 	if isArray {
 		if list, err = splitScores(text); err != nil {
 			return err

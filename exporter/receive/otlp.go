@@ -77,7 +77,8 @@ func (s *server) ingestOTLP(read span.Reader) func(*request) error {
 		case err != nil:
 			return err
 		}
-		r.status, err = http.StatusOK, flush()
+		r.status = http.StatusOK
+		err = flush()
 		r.response = t.encodeResponse()
 		return err
 	}

@@ -100,7 +100,10 @@ func (s *server) reject(w http.ResponseWriter, r *http.Request, err error) {
 	rej, logText, known := asRejection(err)
 	code := grpcCodeOf(rej.status)
 	if cause := context.Cause(r.Context()); code == grpcUnavailable && errors.Is(cause, errGRPCTimeout) {
-		code, err, rej.text, logText = grpcDeadlineExceeded, cause, cause.Error(), cause.Error()
+		code = grpcDeadlineExceeded
+		err = cause
+		rej.text = cause.Error()
+		logText = cause.Error()
 	}
 	status := strconv.Itoa(rej.status)
 	if isGRPC(r) {

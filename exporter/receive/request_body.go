@@ -196,7 +196,8 @@ func (r *request) otlpReader() (io.Reader, bool, error) {
 	}
 	in := bufio.NewReader(r.body)
 	first, _ := in.Peek(1) // OTLP protobuf never starts with '{' or '['
-	if !isJSON(r.Request) && (len(first) == 0 || first[0] != '{' && first[0] != '[') {
+	startsLikeJSON := bytes.ContainsAny(first, "{[")
+	if !isJSON(r.Request) && !startsLikeJSON {
 		return in, false, nil
 	}
 	text, err := r.body.textReader(in)
@@ -252,7 +253,8 @@ func (d *deadlineReader) Read(b []byte) (int, error) {
 	}
 	// An HTTP/2 client resets the stream when its own timeout expires. It then retries, so its events
 	// must not be reported as invalid.
-	if d.err = err; d.ctx.Err() != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
+	d.err = err
+	if d.ctx.Err() != nil && !errors.Is(err, io.ErrUnexpectedEOF) {
 		d.err = os.ErrDeadlineExceeded
 	}
 	return n, d.err

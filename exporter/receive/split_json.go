@@ -13,7 +13,7 @@ import (
 // decodes them anyway. It returns false if it finds anything other than objects.
 func splitObjects(body []byte) (all [][]byte, ok bool) {
 	next := func(i int) int {
-		for i < len(body) && (body[i] == ' ' || body[i] == '\n' || body[i] == '\r' || body[i] == '\t') {
+		for i < len(body) && isJSONSpace(body[i]) {
 			i++
 		}
 		return i
@@ -103,3 +103,5 @@ func splitStrict(body []byte) (values [][]byte) {
 		}
 	}
 }
+
+func isJSONSpace(c byte) bool { return c == ' ' || c == '\n' || c == '\r' || c == '\t' }

@@ -99,7 +99,8 @@ func (s *server) status(w http.ResponseWriter, _ *http.Request) {
 	w.Header().Set("Cache-Control", "no-store")
 	warnings := s.warnings()
 	reports := s.diagnostics.Reports()
-	if warnings == nil && (len(reports) == 0 || reports[0].Warnings == nil) { // services with warnings come first
+	hasTraceWarnings := len(reports) > 0 && reports[0].Warnings != nil // services with warnings come first
+	if warnings == nil && !hasTraceWarnings {
 		fmt.Fprintln(w, "No warnings.")
 	}
 	for _, warning := range warnings {

@@ -94,7 +94,9 @@ func (e Evidence) alwaysFails(n int) bool {
 // was a failure, the first pass therefore clears the warning. If passes and failures alternate, the warning stays.
 func (e Evidence) oftenFails() bool {
 	failures := bits.OnesCount64(e.Failures)
-	if failures == 0 || 4*failures < int(e.Results) || failures == 1 && e.Results > 1 {
+	isRare := 4*failures < int(e.Results)
+	isIsolated := failures == 1 && e.Results > 1
+	if failures == 0 || isRare || isIsolated {
 		return false
 	}
 	current := bits.TrailingZeros64(e.Failures)

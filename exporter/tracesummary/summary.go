@@ -135,7 +135,8 @@ func merge(summaries []Summary) Summary {
 // add adds the counts of another receiver, except for Waiting.
 func (c *Counts) add(o Counts) {
 	// Both receivers may have seen the same chats, so their sum could be too high.
-	c.LowerBound = c.LowerBound || o.LowerBound || c.Chats > 0 && o.Chats > 0
+	bothHaveChats := c.Chats > 0 && o.Chats > 0
+	c.LowerBound = c.LowerBound || o.LowerBound || bothHaveChats
 	c.Chats = max(c.Chats, o.Chats)
 	c.Users = max(c.Users, o.Users)
 	c.Spans += o.Spans

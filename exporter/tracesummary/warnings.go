@@ -126,6 +126,9 @@ func (r *Report) sampledShare() string {
 	return ""
 }
 
+// minAnswersWithoutMessages allows for a canned reply and a greeting as the first turns of a correct bot.
+const minAnswersWithoutMessages = 3
+
 // warningList collects the warnings that apply.
 type warningList []Warning
 
@@ -160,8 +163,7 @@ func (r *Report) warnings() []Warning {
 	wholeConnections := r.evidence(ConnectionTurn).oftenFails()
 	list.addIf(wholeConnections, connectionTurn)
 	list.addIf(r.evidence(SeveralMessages).oftenFails() && !wholeConnections, severalMessages)
-	// The first turns of a correct bot may be a canned reply and a greeting.
-	list.addIf(r.evidence(AnswerWithoutMessage).alwaysFails(3), answersWithoutMessages)
+	list.addIf(r.evidence(AnswerWithoutMessage).alwaysFails(minAnswersWithoutMessages), answersWithoutMessages)
 	list.addIf(r.evidence(StrayHandover).oftenFails(), strayHandover)
 	list.addIf(r.evidence(UnlistedHandoverTool).alwaysFails(1), unlistedHandoverTool.with("tools", r.Names.UnlistedTools...))
 	list.addIf(r.evidence(MissingParent).Failing(), missingParent)

@@ -42,7 +42,9 @@ func (r *conversationRun) add(conversation, user uint64) (shared bool) {
 		r.user = user
 	}
 	r.conversation = conversation
-	r.severalUsers = r.severalUsers || user != 0 && user != r.user
+	if user != 0 && user != r.user {
+		r.severalUsers = true
+	}
 	r.messages++
 	switch {
 	case !r.hadOthers && r.severalUsers:

@@ -145,7 +145,8 @@ func (d *delivery) update(r *tracesummary.Report, log *slog.Logger) {
 
 func (d *delivery) isDue(now time.Time) bool {
 	interval := slowInterval
-	if d.failures < promptRetries && (d.published < trialSummaries || d.findings != d.publishedFindings) {
+	isUrgent := d.published < trialSummaries || d.findings != d.publishedFindings
+	if isUrgent && d.failures < promptRetries {
 		interval = promptInterval
 	}
 	return now.Sub(d.attemptedAt) >= interval

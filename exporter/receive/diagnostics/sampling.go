@@ -57,6 +57,8 @@ const (
 	// less than this, its trace IDs are not random (for example, they are sequential), so no
 	// sampling is reported.
 	minSamplingRatio = 1e-4
+	// maxFalsePositiveRate is the accepted chance that the IDs of unsampled traces look sampled.
+	maxFalsePositiveRate = 1e-9
 )
 
 // observe examines a trace ID, and reports whether the result of oneIn may have changed. If the service samples, the detector keeps
@@ -96,11 +98,11 @@ func (s *samplingDetector) observe(trace string) (changed bool) {
 }
 
 // oneIn returns n if the service appears to send one in n traces. It returns 0 if there is no
-// evidence of sampling. The chance of a false positive is about one in a billion.
+// evidence of sampling.
 func (s *samplingDetector) oneIn() int {
 	if d := float64(len(s.traces)); d > 0 {
 		for _, highest := range s.highest {
-			if highest > minSamplingRatio && math.Pow(highest, d) < 1e-9 {
+			if highest > minSamplingRatio && math.Pow(highest, d) < maxFalsePositiveRate {
 				return int(math.Round(1 / (highest * (d + 1) / d)))
 			}
 		}

@@ -268,13 +268,24 @@ func (s *service) observeTurn(t *turns.Summary, conversation, user uint64, arriv
 	}
 }
 
+// These limits say when spans have waited suspiciously long for their parent.
+const (
+	longWait          = 5 * time.Minute
+	longWaitOfMany    = time.Minute // applies if at least manyWaitingTraces traces wait
+	manyWaitingTraces = 3
+)
+
 // observeWait records the spans that wait for their parent. The spans of a slow turn also wait, so waiting alone is no failure.
 func (s *service) observeWait(w turns.Wait, now time.Time) {
-	suspicious := w.Repeated || w.Traces >= 3 && w.Longest >= time.Minute || w.Longest >= 5*time.Minute
+	manyWait := w.Traces >= manyWaitingTraces && w.Longest >= longWaitOfMany
+	suspicious := w.Repeated || manyWait || w.Longest >= longWait
 	// Once a service has sent a complete turn, only a turn that has timed out since then shows that it has stopped doing so.
-	worksNow := !s.promptTurnAt.IsZero() && (!s.lateTurnAt.After(s.promptTurnAt) || now.Sub(s.promptTurnAt) < w.Longest)
+	timedOutSince := s.lateTurnAt.After(s.promptTurnAt) && now.Sub(s.promptTurnAt) >= w.Longest
+	worksNow := !s.promptTurnAt.IsZero() && !timedOutSince
 	failed := suspicious && !worksNow
-	if c := s.checks[tracesummary.MissingParent]; s.Counts.Waiting != uint64(w.Traces) || c != nil && c.Failing() != failed {
+	previous := s.checks[tracesummary.MissingParent]
+	resultChanged := previous != nil && previous.Failing() != failed
+	if resultChanged || s.Counts.Waiting != uint64(w.Traces) {
 		s.changed = true
 	}
 	s.Counts.Waiting = uint64(w.Traces)

@@ -100,7 +100,10 @@ func (x Explainer) explainSteps(completed *turns.Completed, report func(Explanat
 			of(s).Events = append(of(s).Events, payload)
 			outcome.Add(s, e, false)
 		},
-		Reject: func(s *Step, _ *event.Reject, why string) { of(s).Reason, of(s).Rejected = why, true },
+		Reject: func(s *Step, _ *event.Reject, why string) {
+			of(s).Reason = why
+			of(s).Rejected = true
+		},
 	})
 	if completed != nil {
 		outcome.Turns = completed.Turns()

@@ -45,7 +45,7 @@ func (s *Step) User() string {
 	return s.turn.UserID()
 }
 
-// ChatID returns the chat of the step's events, or "".
+// chatID returns the chat of the step's events, or "".
 func (s *Step) chatID() string {
 	switch {
 	case s.InTurn():
@@ -64,7 +64,7 @@ func (s *Step) environment() string {
 	return span.EnvironmentOf(s)
 }
 
-// EventSegment returns the segment of the step's events, or "". The sources are, in order of precedence, the span
+// eventSegment returns the segment of the step's events, or "". The sources are, in order of precedence, the span
 // itself, its nearest ancestor with a segment, its turn, and its resource.
 func (s *Step) eventSegment() string {
 	name := s.NearestSegment().String()

@@ -55,7 +55,8 @@ func (q *queue) tryBatch(messages []*nats.Msg) error {
 func (q *queue) sendBatch(ctx context.Context, messages []*nats.Msg) error {
 	nc := q.publisher.nc
 	id := strconv.FormatUint(uint64(rand.Uint32()), 36) //nolint:gosec // a batch ID is not a secret
-	name, sequence := []string{id}, []string{""}
+	name := []string{id}
+	sequence := []string{""}
 	next := &nats.Msg{Header: nats.Header{}} // a copy of each message in turn, because the fallback may resend the original
 	for i, m := range messages {
 		clear(next.Header)
@@ -63,7 +64,8 @@ func (q *queue) sendBatch(ctx context.Context, messages []*nats.Msg) error {
 		next.Subject = m.Subject
 		next.Data = m.Data
 		sequence[0] = strconv.Itoa(i + 1)
-		next.Header["Nats-Batch-Id"], next.Header["Nats-Batch-Sequence"] = name, sequence
+		next.Header["Nats-Batch-Id"] = name
+		next.Header["Nats-Batch-Sequence"] = sequence
 		if i == len(messages)-1 {
 			break
 		}

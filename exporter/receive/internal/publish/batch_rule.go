@@ -112,7 +112,8 @@ func (r *batchRule) check(ctx context.Context, n int) error {
 			err = r.apply(config, n)
 		}
 		target.logged = target.logged && err != nil
-		if !target.logged && (errors.Is(err, nats.ErrPermissionViolation) || errors.Is(err, errRepublish)) {
+		isFixable := errors.Is(err, nats.ErrPermissionViolation) || errors.Is(err, errRepublish)
+		if isFixable && !target.logged {
 			target.logged = true
 			r.log.Info("atomic batches are disabled; storing events will be slower if NATS syncs every write to disk",
 				"stream", name, "reason", err)

@@ -135,7 +135,7 @@ func (p *Publisher) sendNext(c *call) bool {
 	index := len(c.outcomes)
 	c.outcomes = append(c.outcomes, errPending)
 	c.pending++
-	p.inFlight[key] = (flight{call: c, index: index})
+	p.inFlight[key] = flight{call: c, index: index}
 	if len(p.inFlight) == 1 {
 		p.ackTimer.Reset(AckTimeout)
 	}
@@ -245,7 +245,10 @@ func (p *Publisher) settle(key uint64, err error) {
 	}
 	<-p.slots
 	p.recordForReady(f.messages[f.index], err)
-	f.outcomes[f.index], f.failed = err, f.failed || err != nil && !isTooLarge(err)
+	f.outcomes[f.index] = err
+	if err != nil && !isTooLarge(err) {
+		f.failed = true
+	}
 	f.pending--
 	if f.pending == 0 && f.drained != nil {
 		close(f.drained)

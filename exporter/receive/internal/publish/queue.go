@@ -40,7 +40,8 @@ func chunks(ctx context.Context, messages iter.Seq[*nats.Msg]) iter.Seq[*chunk] 
 	return func(yield func(*chunk) bool) {
 		c := &chunk{ctx: ctx}
 		for m := range messages {
-			if len(c.messages) == maxBatchMessages || len(c.messages) > 0 && c.size+len(m.Data) > maxBatchBytes {
+			isFull := len(c.messages) == maxBatchMessages || c.size+len(m.Data) > maxBatchBytes
+			if isFull && len(c.messages) > 0 {
 				if !yield(c) {
 					return
 				}
@@ -115,16 +116,20 @@ func (q *queue) drain() {
 func (q *queue) nextRound() (round []*chunk) {
 	q.mu.Lock()
 	defer q.mu.Unlock()
-	n, size := 0, 0
+	n := 0
+	size := 0
 	for _, c := range q.waiting {
-		if n > 0 && (n+len(c.messages) > maxBatchMessages || size+c.size > maxBatchBytes) {
+		isFull := n+len(c.messages) > maxBatchMessages || size+c.size > maxBatchBytes
+		if isFull && n > 0 {
 			break
 		}
 		round = append(round, c)
 		n += len(c.messages)
 		size += c.size
 	}
-	q.waiting, q.draining, q.batching = slices.Delete(q.waiting, 0, len(round)), n > 0, n >= q.rule.minMessages()
+	q.waiting = slices.Delete(q.waiting, 0, len(round))
+	q.draining = n > 0
+	q.batching = n >= q.rule.minMessages()
 	return round
 }
 

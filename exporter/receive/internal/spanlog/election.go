@@ -115,7 +115,8 @@ func (e *election) step(ctx context.Context) {
 
 func (e *election) claim(ctx context.Context) {
 	err := e.lease.Claim(ctx)
-	e.held, e.unsupported = err == nil, errors.Is(err, jetstream.ErrLeaseUnsupported)
+	e.held = err == nil
+	e.unsupported = errors.Is(err, jetstream.ErrLeaseUnsupported)
 	switch {
 	case err == nil:
 		e.warned = false
@@ -147,7 +148,8 @@ func (e *election) startReading(ctx context.Context) {
 	reader := newSpanReader(e.Store)
 	var running sync.WaitGroup
 	running.Go(func() { reader.run(ctx) })
-	e.reader, e.stopReader = reader, func() {
+	e.reader = reader
+	e.stopReader = func() {
 		cancel()
 		running.Wait()
 	}

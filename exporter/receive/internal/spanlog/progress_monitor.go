@@ -89,9 +89,11 @@ func (m *progressMonitor) measure(ctx context.Context) error {
 		now.oldestSpanAt = oldest.Time
 	}
 	if now.created.Equal(before.created) {
-		now.done, now.replaced = min(max(now.done, before.done), now.last), before.replaced // a full stream may drop the marks
+		now.done = min(max(now.done, before.done), now.last) // a full stream may drop the marks
+		now.replaced = before.replaced
 	} else {
-		before.replaced, now.replaced = nil, &before
+		before.replaced = nil
+		now.replaced = &before
 	}
 	m.progress.Store(now)
 	return nil

@@ -100,7 +100,10 @@ func (r *spanReader) failingFor() time.Duration {
 // stop writes the last progress mark. If the stream has been replaced, which also ends the lease,
 // stop publishes the turns that no other receiver can find any more.
 func (r *spanReader) stop(ctx context.Context) {
-	if r.turns == nil || !r.Conn.IsConnected() && !r.unmarked {
+	if r.turns == nil {
+		return
+	}
+	if !r.Conn.IsConnected() && !r.unmarked {
 		return
 	}
 	ctx, cancel := withGrace(ctx, stopGrace)
@@ -186,7 +189,8 @@ func (r *spanReader) open(ctx context.Context) error {
 		return err
 	}
 	if r.turns == nil {
-		r.turns, r.accounted = newTurnAssembler(r.Store), max(r.done, r.progressOf(info.Created).done)
+		r.turns = newTurnAssembler(r.Store)
+		r.accounted = max(r.done, r.progressOf(info.Created).done)
 		if r.accounted == 0 { // without a mark, the missing messages may have expired after they were processed
 			r.accounted = info.First - 1
 		}
@@ -282,7 +286,9 @@ func (r *spanReader) process(ctx context.Context, messages []stream.Message) err
 		m := &messages[i]
 		r.countGap(m.Seq)
 		r.turns.add(m, &out, r.done)
-		r.unmarked = r.unmarked || holdsSpans(m) && m.Seq > r.done
+		if holdsSpans(m) && m.Seq > r.done {
+			r.unmarked = true
+		}
 		r.points.add(m.Time, m.Seq)
 	}
 	last := &messages[len(messages)-1]

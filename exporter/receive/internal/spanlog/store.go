@@ -74,5 +74,11 @@ func New(c Config, host Host) *Store {
 // OptedIn reports whether the service that sent the span has opted in to chat events. It returns
 // false for a nil Store.
 func (s *Store) OptedIn(decoded *span.Span, path span.Path) bool {
-	return s != nil && s.Conn != nil && (decoded.OptedIn() || len(s.Bots) > 0 && slices.Contains(s.Bots, decoded.ResolveBot(path)))
+	if s == nil || s.Conn == nil {
+		return false
+	}
+	if decoded.OptedIn() {
+		return true
+	}
+	return len(s.Bots) > 0 && slices.Contains(s.Bots, decoded.ResolveBot(path))
 }

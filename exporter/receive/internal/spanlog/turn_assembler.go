@@ -62,7 +62,10 @@ const republishWindow = turns.GracePeriod
 // covered reports whether this event or rejection has already been handled, given that the span
 // stream has been processed up to sequence number seq. See republishWindow for the exceptions.
 func (s sequenced[T]) covered(seq uint64) bool {
-	return s.seq <= seq && (s.republishFrom == 0 || time.Since(time.Unix(0, s.republishFrom)).Abs() > republishWindow)
+	if s.seq > seq {
+		return false
+	}
+	return s.republishFrom == 0 || time.Since(time.Unix(0, s.republishFrom)).Abs() > republishWindow
 }
 
 // dropThrough removes the events and rejections that need no handling because a receiver has
@@ -112,7 +115,14 @@ func (a *turnAssembler) flush(seq uint64, out *output) {
 // completeUntil completes the turns that are due by the given time, and attributes their events to
 // the message m.
 func (a *turnAssembler) completeUntil(end int64, m *stream.Message, out *output, done uint64) {
-	for due, ok := a.chats.NextDeadline(); ok && (due <= end || a.chats.OverLimit()); due, ok = a.chats.NextDeadline() {
+	for {
+		due, ok := a.chats.NextDeadline()
+		if !ok {
+			return
+		}
+		if due > end && !a.chats.OverLimit() {
+			return
+		}
 		completed := a.chats.Complete(due, a.isHandoverTool)
 		if m.Seq > done {
 			a.host.Evicted(completed.Evicted)

@@ -81,7 +81,7 @@ func (r *Deduplicator) await(id digest, d descendant) {
 		if list[i].delivery.failed() {
 			list[i] = d
 		}
-	} else if len(list) < maxDescendants || d.call && len(list) < 2*maxDescendants {
+	} else if len(list) < d.listLimit() {
 		r.current.descendants[id] = append(list, d)
 	}
 }
@@ -113,7 +113,9 @@ func (r *Deduplicator) remember(s *Step, from *Delivery) {
 	if !p.counted {
 		return
 	}
-	r.current.hasUsageRecords = r.current.hasUsageRecords || p.guessed && p.tokens
+	if p.guessed && p.tokens {
+		r.current.hasUsageRecords = true
+	}
 	if only, known := r.current.scopes[s.Process()]; !known {
 		r.current.scopes[s.Process()] = s.Scope()
 	} else if only != s.Scope() {
@@ -149,4 +151,12 @@ func (r *Deduplicator) severalScopes(s *Step) bool {
 // p. Each remembered span can suppress only one span ID, but does so again if that span is resent.
 func (p *seenStep) canReplace(s *Step) bool {
 	return p.counted && !p.delivery.failed() && p.duplicateID.isUnsetOr(s.idDigest)
+}
+
+// listLimit returns the number of descendants of one ancestor from which d is no longer remembered.
+func (d descendant) listLimit() int {
+	if d.call {
+		return 2 * maxDescendants
+	}
+	return maxDescendants
 }

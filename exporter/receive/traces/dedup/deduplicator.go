@@ -77,7 +77,8 @@ func (b *batch) deduplicate(steps []*Step) {
 	defer b.mu.Unlock()
 	b.steps = make(map[digest]*Step, len(steps))
 	for _, s := range steps {
-		s.idDigest, s.parentDigest = digestOf(s.ID()), digestOf(s.ParentID())
+		s.idDigest = digestOf(s.ID())
+		s.parentDigest = digestOf(s.ParentID())
 		if s.ID() != "" { // spans without an ID are rejected later
 			b.steps[s.idDigest] = s
 		}
@@ -108,9 +109,7 @@ func (b *batch) deduplicate(steps []*Step) {
 	markSpringSums(steps)
 	b.segments.inherit(steps)
 	for _, s := range steps {
-		// Remember calls and agent runs for later requests. Also remember outgoing requests within
-		// them, because child spans from another process may refer to those as their parent.
-		if s.ID() != "" && (s.IsActivity() || s.LeavesProcess() && b.hasKnownAncestor(s)) {
+		if s.ID() != "" && b.isNeededLater(s) {
 			b.remember(s, b.delivery)
 		}
 	}
@@ -198,7 +197,7 @@ func (b *batch) notifyAncestors(id digest, d descendant) {
 				d.step.called = true
 				d.step.reported = d.step.reported || !d.byAgent
 				b.delivery.dependOn(p.delivery)
-			case !d.byAgent && p.dedupKey == digestOf(d.dedupKey) && (p.tokens || !d.tokens) && p.canReplace(d.step):
+			case !d.byAgent && p.reportsAllOf(&d) && p.canReplace(d.step):
 				b.reportedBefore(p, d.step)
 			}
 			return
@@ -225,7 +224,7 @@ func (b *batch) absorb(s *Step, d *descendant) bool {
 		d.byAgent = true
 		b.delivery.dependOn(d.delivery)
 		return false
-	case d.step != nil && !d.byAgent && !d.viaEarlierRequest && (s.DedupKey() == d.dedupKey || s.IsGuessed() && d.call):
+	case d.step != nil && !d.byAgent && !d.viaEarlierRequest && s.mayDuplicate(d):
 		s.duplicate = true
 		d.step.outer = s
 		s.inner = append(s.inner, d.step)
@@ -257,4 +256,27 @@ func (b *batch) hasKnownAncestor(s *Step) bool {
 		}
 	}
 	return false
+}
+
+// isNeededLater reports whether a span must be remembered for later requests. That applies to calls and agent runs, and to
+// the outgoing requests within them, because child spans from another process may refer to those as their parent.
+func (b *batch) isNeededLater(s *Step) bool {
+	if s.IsActivity() {
+		return true
+	}
+	return s.LeavesProcess() && b.hasKnownAncestor(s)
+}
+
+// reportsAllOf reports whether p has the same activity as a nested span, and has tokens if that span has.
+func (p *seenStep) reportsAllOf(nested *descendant) bool {
+	losesTokens := nested.tokens && !p.tokens
+	return !losesTokens && p.dedupKey == digestOf(nested.dedupKey)
+}
+
+// mayDuplicate reports whether s can have the same activity as a nested span. A guessed call matches any LLM call.
+func (s *Step) mayDuplicate(nested *descendant) bool {
+	if s.IsGuessed() && nested.call {
+		return true
+	}
+	return s.DedupKey() == nested.dedupKey
 }

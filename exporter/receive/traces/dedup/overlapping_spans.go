@@ -141,8 +141,11 @@ func (b *batch) twin(s *Step, key digest) (nearest *seenStep) {
 	scope := digestOf(s.Scope())
 	for _, m := range []*generation{&b.previous, &b.current} {
 		for _, p := range m.byKey[key] {
-			if p.scope != scope && p.Start <= s.Midpoint() && s.Midpoint() <= p.End && p.canReplace(s) &&
-				(nearest == nil || s.distance(p) < s.distance(nearest)) {
+			isCandidate := p.scope != scope && p.Start <= s.Midpoint() && s.Midpoint() <= p.End && p.canReplace(s)
+			if !isCandidate {
+				continue
+			}
+			if nearest == nil || s.distance(p) < s.distance(nearest) {
 				nearest = p
 			}
 		}

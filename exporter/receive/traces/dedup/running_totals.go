@@ -12,7 +12,8 @@ import (
 func markSpringSums(steps []*Step) {
 	siblings := map[string][]*Step{}
 	for _, s := range steps {
-		if s.IsFromSpringAI() && s.parentDigest != 0 && (s.Kind() == event.LLMCalled || s.Kind() == event.ToolCalled) {
+		isCall := s.Kind() == event.LLMCalled || s.Kind() == event.ToolCalled
+		if isCall && s.IsFromSpringAI() && s.parentDigest != 0 {
 			siblings[s.ParentID()] = append(siblings[s.ParentID()], s)
 		}
 	}

@@ -15,7 +15,12 @@ import (
 // mayRecord reports whether a span with the time range i can be the usage record of a call. A span
 // that follows the call and takes more than a quarter of its time is probably another call.
 func mayRecord(i, call span.Interval) bool {
-	return call.Start <= i.End && (i.Length() <= call.Length()/4 || i.Start+i.Length()/2 <= call.End)
+	if i.End < call.Start {
+		return false
+	}
+	isBrief := i.Length() <= call.Length()/4
+	midpoint := i.Start + i.Length()/2
+	return isBrief || midpoint <= call.End
 }
 
 // pairUsageRecords finds the usage records that repeat the model and tokens of an identified LLM
@@ -60,7 +65,8 @@ func matchUsageRecords(records, calls []*Step) {
 		}
 		if call := record.recordedCall(started[keyOf(record)]); call != nil {
 			call.addTwin(record)
-			call.usageTwin, record.usageTwin = record.idDigest, call.idDigest
+			call.usageTwin = record.idDigest
+			record.usageTwin = call.idDigest
 		}
 	}
 }
@@ -71,9 +77,11 @@ func (s *Step) recordedCall(calls []*Step) (nearest *Step) {
 	at := s.Interval()
 	models := s.modelNames()
 	for _, call := range calls[max(0, len(calls)-maxPerKey):] {
-		if call.usageTwin.isUnsetOr(s.idDigest) && mayRecord(at, call.Interval()) &&
-			(nearest == nil || at.EndGap(call.Interval()) < at.EndGap(nearest.Interval())) &&
-			slices.ContainsFunc(call.modelNames(), func(name string) bool { return slices.Contains(models, name) }) {
+		if !call.usageTwin.isUnsetOr(s.idDigest) || !mayRecord(at, call.Interval()) {
+			continue
+		}
+		isNearer := nearest == nil || at.EndGap(call.Interval()) < at.EndGap(nearest.Interval())
+		if isNearer && slices.ContainsFunc(call.modelNames(), func(name string) bool { return slices.Contains(models, name) }) {
 			nearest = call
 		}
 	}
@@ -90,7 +98,10 @@ func (b *batch) earlierUsageTwin(s *Step) (nearest *seenStep) {
 		key.value = name
 		for _, m := range []*generation{&b.previous, &b.current} {
 			for _, p := range m.byKey[digestOf(key)] {
-				if p.trace == trace && p.canPairUsage(s) && (nearest == nil || at.EndGap(p.Interval) < at.EndGap(nearest.Interval)) {
+				if p.trace != trace || !p.canPairUsage(s) {
+					continue
+				}
+				if nearest == nil || at.EndGap(p.Interval) < at.EndGap(nearest.Interval) {
 					nearest = p
 				}
 			}

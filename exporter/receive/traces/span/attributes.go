@@ -66,7 +66,8 @@ func (attrs *attributes) add(name string, value any) {
 
 // keep appends an attribute unless it is empty or is a number that JSON cannot represent.
 func (attrs *attributes) keep(a attribute) {
-	if a.kind == 0 || a.kind == isText && event.Normalize(a.text) == "" || math.IsNaN(a.number) || math.IsInf(a.number, 0) {
+	isBlank := a.kind == isText && event.Normalize(a.text) == ""
+	if a.kind == 0 || isBlank || math.IsNaN(a.number) || math.IsInf(a.number, 0) {
 		return
 	}
 	*attrs = append(*attrs, a)
@@ -144,7 +145,14 @@ func (attrs attributes) number(name string) (float64, bool) {
 // flag reports whether an attribute is true, either as a boolean or as a string.
 func (attrs attributes) flag(name string) bool {
 	a := attrs.get(name)
-	return a != nil && (a.kind == isBool && a.integer == 1 || a.kind == isText && strings.EqualFold(a.text, "true"))
+	switch {
+	case a == nil:
+	case a.kind == isBool:
+		return a.integer == 1
+	case a.kind == isText:
+		return strings.EqualFold(a.text, "true")
+	}
+	return false
 }
 
 // member returns the named member of a JSON object, or nil. It tolerates objects that were

@@ -167,7 +167,10 @@ func isVague(name string) bool {
 func causeOf(name string, attrs attributes) cause {
 	byType := causeOfType(name)
 	byMessage := cause(attrs.text(causeAttribute))
-	if byType == "" && isVague(name) || byType != interrupted && byMessage == timedOut {
+	if byMessage == timedOut && byType != interrupted {
+		return timedOut
+	}
+	if byType == "" && isVague(name) {
 		return byMessage
 	}
 	return byType

@@ -34,7 +34,8 @@ const llamaIndexScopes = "llamaindex.opentelemetry"
 
 // isLlamaIndexCall reports whether an event of the span describes an LLM call.
 func (s *Span) isLlamaIndexCall(e spanEvent) bool {
-	return (e.name == "LLMChatEndEvent" || e.name == "LLMChatStartEvent") && strings.HasPrefix(s.scope, llamaIndexScopes)
+	isChatEvent := e.name == "LLMChatEndEvent" || e.name == "LLMChatStartEvent"
+	return isChatEvent && strings.HasPrefix(s.scope, llamaIndexScopes)
 }
 
 // detectLlamaIndex recognizes the LLM calls and tool calls in spans from

@@ -80,8 +80,11 @@ func (s *Span) decodeMLflowValues() {
 
 // plainText returns the content of a JSON string, and "" for null. It returns other values unchanged.
 func plainText(value string) string {
+	if value == "null" {
+		return ""
+	}
 	var text string
-	if value != "null" && (!strings.HasPrefix(value, `"`) || json.Unmarshal([]byte(value), &text) != nil) {
+	if !strings.HasPrefix(value, `"`) || json.Unmarshal([]byte(value), &text) != nil {
 		return value
 	}
 	if event.Normalize(text) == "" {

@@ -63,7 +63,10 @@ func (q *recordQueue) mergeResource(attrs attributes) {
 
 // mustWait reports whether the next record has to wait for its resource, its scope or earlier records.
 func (q *recordQueue) mustWait() bool {
-	return !q.overflow && (len(q.held) > 0 || *q.scope == "" || !q.hasService)
+	if q.overflow {
+		return false
+	}
+	return len(q.held) > 0 || *q.scope == "" || !q.hasService
 }
 
 // reserve reports whether there is room to hold a record of the given size. If there is not, it decodes

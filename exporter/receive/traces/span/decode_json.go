@@ -159,13 +159,16 @@ func unmarshal(v jsontext.Value, m proto.Message) error {
 // spanOf converts a span that protojson has decoded.
 func (d *Decoder) spanOf(s *trace.Span, scope string, from *Resource, encode func(dst, id []byte) []byte) *Span {
 	in := from.newSpan(scope)
-	in.id, in.parent, in.name = idOf(s.TraceId, s.SpanId, encode), idOf(s.TraceId, s.ParentSpanId, encode), s.Name
+	in.id = idOf(s.TraceId, s.SpanId, encode)
+	in.parent = idOf(s.TraceId, s.ParentSpanId, encode)
+	in.name = s.Name
 	in.spanKind = s.Kind
 	in.remote = s.Flags&isRemote != 0
 	in.start = s.StartTimeUnixNano
 	in.end = s.EndTimeUnixNano
 	selector := d.forSpan(in, nil)
-	in.status, in.attrs = s.Status.GetCode(), selector.selectFrom(s.Attributes)
+	in.status = s.Status.GetCode()
+	in.attrs = selector.selectFrom(s.Attributes)
 	in.noteTraceState(s.TraceState)
 	in.noteStatusMessage(s.Status.GetMessage())
 	for _, e := range s.Events {

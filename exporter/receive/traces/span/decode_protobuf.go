@@ -172,7 +172,8 @@ func (w *protoReader) span(scope string, from *Resource) *Span {
 			s.remote = w.fixed32()&isRemote != 0
 		}
 	})
-	s.id, s.parent = binaryID(traceID, spanID), binaryID(traceID, parentID)
+	s.id = binaryID(traceID, spanID)
+	s.parent = binaryID(traceID, parentID)
 	w.attrs = selector.finish()
 	s.attrs = append(s.attrs, w.attrs...)
 	clear(w.attrs) // the pool must not keep long values in memory

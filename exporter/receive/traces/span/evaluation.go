@@ -63,7 +63,11 @@ func isEvaluationAttribute[T string | []byte](name T) bool {
 		return false
 	}
 	for _, end := range evaluationSuffixes {
-		if of, ok := strings.CutSuffix(string(name), end); ok && (strings.HasSuffix(of, "evaluation") || strings.HasSuffix(of, "annotation")) {
+		of, ok := strings.CutSuffix(string(name), end)
+		if !ok {
+			continue
+		}
+		if strings.HasSuffix(of, "evaluation") || strings.HasSuffix(of, "annotation") {
 			return true
 		}
 	}

@@ -67,7 +67,7 @@ func ToolWords(name string) (words []string, qualified []bool) {
 	for i, r := range name {
 		inWord := unicode.IsLetter(r) || unicode.IsDigit(r)
 		next, _ := utf8.DecodeRuneInString(name[min(i+utf8.RuneLen(r), len(name)):])
-		if !inWord || unicode.IsUpper(r) && (!unicode.IsUpper(previous) || unicode.IsLower(next)) {
+		if !inWord || startsCamelCaseWord(previous, r, next) {
 			endWord(i)
 		}
 		previous = r
@@ -77,4 +77,12 @@ func ToolWords(name string) (words []string, qualified []bool) {
 	}
 	endWord(len(name))
 	return words, qualified
+}
+
+// startsCamelCaseWord reports whether r starts a word, as the C and the T do in "openCRMTicket".
+func startsCamelCaseWord(previous, r, next rune) bool {
+	if !unicode.IsUpper(r) {
+		return false
+	}
+	return !unicode.IsUpper(previous) || unicode.IsLower(next)
 }

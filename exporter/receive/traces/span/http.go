@@ -12,8 +12,10 @@ const switchingProtocols = "101" // HTTP status of a WebSocket upgrade
 // IsRequest reports whether the span is an HTTP server span for a single request. Server spans
 // without a method, or with a WebSocket upgrade, represent long-lived connections.
 func (s *Span) IsRequest() bool {
-	return s.spanKind == trace.Span_SPAN_KIND_SERVER && !s.IsUpgrade() &&
-		(s.attrs.get("http.request.method") != nil || s.attrs.get("http.method") != nil || s.attrs.get("method") != nil)
+	if !s.IsServer() || s.IsUpgrade() {
+		return false
+	}
+	return s.attrs.get("http.request.method") != nil || s.attrs.get("http.method") != nil || s.attrs.get("method") != nil
 }
 
 // IsUpgrade reports whether the span has opened a WebSocket.
@@ -52,12 +54,21 @@ func (s *Step) MayBeWholeTurn() bool {
 	return s.IsRoot() && (s.httpMethod() == "" || s.Duration() >= minAnswerTime)
 }
 
+// minStreamTime is the duration from which a GET request may have streamed a reply.
+const minStreamTime = time.Second
+
 // IsRoutine reports whether the span shows that its trace is not about a user message. Examples are a health check, a request for a
 // static file, and a database query at startup.
 func (s *Step) IsRoutine() bool {
+	if !s.IsRoot() {
+		return false
+	}
 	method := s.httpMethod()
-	return s.IsRoot() && (s.spanKind == trace.Span_SPAN_KIND_CLIENT && method != "POST" ||
-		(method == "GET" || method == "HEAD" || method == "OPTIONS") && s.Duration() < time.Second)
+	if s.spanKind == trace.Span_SPAN_KIND_CLIENT {
+		return method != "POST"
+	}
+	onlyReads := method == "GET" || method == "HEAD" || method == "OPTIONS"
+	return onlyReads && s.Duration() < minStreamTime
 }
 
 // IsServer reports whether the span handles a request or a connection.

@@ -112,7 +112,8 @@ func readMessages(d *jsonDecoder) (list messageList, ok bool) {
 // value reads the next value. The argument says whether the objects in it are tool requests.
 func (s *messageScanner) value(isRequest bool) {
 	kind := s.PeekKind()
-	if kind != '[' && kind != '{' || s.StackDepth() >= maxMessageDepth {
+	isContainer := kind == '[' || kind == '{'
+	if !isContainer || s.StackDepth() >= maxMessageDepth {
 		s.check(s.SkipValue())
 		return
 	}
@@ -151,13 +152,17 @@ func (s *messageScanner) object(isRequest bool) {
 		case kind == holdsName:
 			// Vercel's list of tool requests has objects without a type, directly in the outermost array.
 			name = string(s.text())
-			isRequest = isRequest || isToolName && s.StackDepth() == 2
+			if isToolName && s.StackDepth() == 2 {
+				isRequest = true
+			}
 		case kind == holdsMessages, kind == holdsToolRequests, kind == holdsAllMessages && s.StackDepth() == 1:
 			s.value(kind == holdsToolRequests)
 		case kind == holdsFunction && (isRequest || isFunction):
 			s.value(true)
 		default:
-			s.hasResult = s.hasResult || kind == holdsToolResult && s.PeekKind() == '{'
+			if kind == holdsToolResult && s.PeekKind() == '{' {
+				s.hasResult = true
+			}
 			s.check(s.SkipValue())
 		}
 	}

@@ -39,7 +39,8 @@ func (m *minimizer) minimize(s *Span) *Span {
 		case slices.Contains(eventNames, e.name):
 			e.attrs = m.filter(e.attrs, e.usesAttribute)
 		default:
-			e.name, e.attrs = "", m.filter(e.attrs, e.usesAttribute)
+			e.name = ""
+			e.attrs = m.filter(e.attrs, e.usesAttribute)
 			if len(e.attrs) == 0 {
 				continue
 			}
@@ -89,7 +90,9 @@ func (m *minimizer) classify(s *Span, name string) classification {
 	m.trial.attrs = attrs
 	m.step.recognize(&m.trial, Path{})
 	c := classification{m.step.activity, m.step.dedupKey, len(m.trial.attrs)}
-	c.defaultName, c.spanNamed = "", false // these matter only if they change dedupKey
+	// These fields matter only if they change dedupKey.
+	c.defaultName = ""
+	c.spanNamed = false
 	return c
 }
 
@@ -111,7 +114,10 @@ func (s *Span) usesAttribute(name string) bool {
 	case "event.name", exceptionType:
 		return false
 	}
-	return !slices.Contains(identityAttributes, name) && (!isEvaluationAttribute(name) || s.attrs.hasEvaluationOf(name))
+	if isEvaluationAttribute(name) {
+		return s.attrs.hasEvaluationOf(name)
+	}
+	return !slices.Contains(identityAttributes, name)
 }
 
 // usesAttribute reports whether an attribute of the span event can affect an event.
@@ -119,7 +125,10 @@ func (e *spanEvent) usesAttribute(name string) bool {
 	if name == errorTypeAttribute || name == responseIDAttribute {
 		return slices.ContainsFunc(e.attrs, func(a attribute) bool { return isEvaluationName(a.name) })
 	}
-	return name == exceptionType || name == causeAttribute || isEvaluationAttribute(name) && e.attrs.hasEvaluationOf(name)
+	if isEvaluationAttribute(name) {
+		return e.attrs.hasEvaluationOf(name)
+	}
+	return name == exceptionType || name == causeAttribute
 }
 
 // resourceAttributes lists the attributes that are read from a resource.

@@ -25,7 +25,12 @@ func trimVersion(name, separators string, patterns ...string) string {
 
 func matches(version, pattern string) bool {
 	for i := range len(pattern) {
-		if c := version[i]; pattern[i] == '#' && (c < '0' || c > '9') || pattern[i] != '#' && c != pattern[i] {
+		c := version[i]
+		fits := c == pattern[i]
+		if pattern[i] == '#' {
+			fits = '0' <= c && c <= '9'
+		}
+		if !fits {
 			return false
 		}
 	}

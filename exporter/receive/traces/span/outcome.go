@@ -36,7 +36,8 @@ func (s *Step) readOutcome() {
 		if class == "" && e.name != exceptionEvent {
 			continue
 		}
-		lastType, lastCause = class, causeOf(class, e.attrs)
+		lastType = class
+		lastCause = causeOf(class, e.attrs)
 		if !lastCause.isControlFlow() {
 			s.exception = cmp.Or(s.exception, class)
 			s.raised = s.raised || e.name == exceptionEvent
@@ -117,11 +118,11 @@ func ReconcileOutcomes(steps []*Step) {
 	}
 	lastNested := map[*Step]*Step{} // for each unexplained error, the last nested span that could explain it
 	for _, s := range steps {
-		if !s.controlFlow && (s.errorName == "" || s.hasUnexplainedError() && s.kind != event.LLMCalled) {
+		if !s.canExplainError() {
 			continue
 		}
 		for _, o := range ancestors(s) {
-			if last := lastNested[o]; o.hasUnexplainedError() && (last == nil || s.end > last.end || s.end == last.end && last.controlFlow) {
+			if o.hasUnexplainedError() && s.explainsBetterThan(lastNested[o]) {
 				lastNested[o] = s
 			}
 		}
@@ -147,3 +148,22 @@ func (s *Step) WasCanceled() bool { return s.cause == canceled }
 
 // HasStatusOK reports whether the sender has set the span's status to OK.
 func (s *Span) HasStatusOK() bool { return s.status == trace.Status_STATUS_CODE_OK }
+
+// canExplainError reports whether the way in which the span ended can be the reason for an error in an enclosing span.
+func (s *Step) canExplainError() bool {
+	if s.hasUnexplainedError() {
+		return s.kind == event.LLMCalled
+	}
+	return !s.Succeeded()
+}
+
+// explainsBetterThan reports whether s ended after the other span, which may be nil. In a tie, a failure prevails.
+func (s *Step) explainsBetterThan(other *Step) bool {
+	if other == nil {
+		return true
+	}
+	if s.end == other.end {
+		return other.controlFlow
+	}
+	return s.end > other.end
+}

@@ -18,7 +18,8 @@ type Path struct{ Bot, Channel string }
 
 // ResolveBot returns the name of the bot that the span belongs to.
 func (s *Span) ResolveBot(path Path) string {
-	resource, own := s.resource.attrs, s.attrs.text("bot.id")
+	resource := s.resource.attrs
+	own := s.attrs.text("bot.id")
 	if own != "" && s.isMLflow() { // the span may not have been recognized yet
 		own = plainText(own)
 	}
@@ -54,7 +55,7 @@ type Step struct {
 // caller has allocated. The step takes over the span.
 func Classify(step *Step, s *Span, path Path) { step.recognize(s, path) }
 
-// ClassifyAll is like [classify] for the spans of one request, whose steps share one allocation.
+// ClassifyAll is like [Classify] for the spans of one request, whose steps share one allocation.
 func ClassifyAll(spans []*Span, path Path) []*Step {
 	steps := make([]*Step, len(spans))
 	storage := make([]Step, len(spans))
@@ -126,8 +127,8 @@ func (s *Step) recognize(span *Span, path Path) {
 		}
 		break
 	}
-	for _, spot := range detectors {
-		spot(s)
+	for _, detect := range detectors {
+		detect(s)
 	}
 	s.guess()
 	switch {
@@ -163,8 +164,7 @@ func (s *Step) guess() {
 		s.activity = agentRun(event.KindAgent)
 	}
 	switch {
-	case !s.known && s.Text(Model)+s.Text(ResponseModel) != "" && (HasTokens(s) || s.errorName != ""),
-		MayHaveOwnCalls(s) && AgentOf(s) == "":
+	case !s.known && s.looksLikeLLMCall(), MayHaveOwnCalls(s) && AgentOf(s) == "":
 		s.activity = llmCall(event.OperationChat)
 		if strings.Contains(s.attrs.text(genAI.attribute)+s.attrs.text(openLLMetry.attribute), "embed") {
 			s.operation = event.OperationEmbeddings
@@ -220,3 +220,11 @@ func (s *Step) IsFromFramework() bool {
 
 // IsActivity reports whether the step is an LLM call, a tool call or an agent run.
 func (s *Step) IsActivity() bool { return s.dedupKey != "" }
+
+// looksLikeLLMCall reports whether the span names a model, and has token counts or an error.
+func (s *Step) looksLikeLLMCall() bool {
+	if s.Text(Model) == "" && s.Text(ResponseModel) == "" {
+		return false
+	}
+	return HasTokens(s) || s.errorName != ""
+}

@@ -49,7 +49,8 @@ func splitRequests(saved []byte) (requests []savedRequest, err error) {
 // splitJSONRequests returns the requests in a JSON array or in a sequence of JSON objects. It skips metrics and logs.
 func splitJSONRequests(saved []byte) (requests []savedRequest, err error) {
 	d := jsontext.NewDecoder(bytes.NewBuffer(saved), jsontext.AllowInvalidUTF8(true), jsontext.AllowDuplicateNames(true))
-	line, counted := 1, 0
+	line := 1
+	counted := 0
 	for {
 		var body jsontext.Value
 		if kind := d.PeekKind(); kind == '[' || kind == ']' {
@@ -128,8 +129,11 @@ func IsTraces(begin []byte) bool {
 // after a four-byte length that the Collector's file exporter adds.
 func isProtobuf(begin []byte) bool {
 	const resource = '\n'
-	return bytes.ContainsFunc(begin, func(r rune) bool { return r < '\t' }) &&
-		(begin[0] == resource || len(begin) > 4 && begin[4] == resource && begin[0] == 0)
+	if !bytes.ContainsFunc(begin, func(r rune) bool { return r < '\t' }) {
+		return false
+	}
+	followsLength := len(begin) > 4 && begin[0] == 0 && begin[4] == resource
+	return begin[0] == resource || followsLength
 }
 
 // ReadSaved decodes a file of saved trace requests, and passes the spans of each request to the callback.

@@ -7,7 +7,10 @@ import (
 
 // IsScore reports whether the span was converted from a score or from the deletion of a score.
 func (s *Span) IsScore() bool {
-	return s.start == 0 && s.name == evaluationEvent && (s.scope == scoreScope || s.scope == scoreDeletionScope)
+	if s.start != 0 || s.name != evaluationEvent {
+		return false
+	}
+	return s.scope == scoreScope || s.scope == scoreDeletionScope
 }
 
 // IsSessionScore reports whether the span is a score that names only a session.

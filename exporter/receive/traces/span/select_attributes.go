@@ -49,7 +49,10 @@ func (sel *attributeSelector) selectName(a *attribute, name []byte) (use attribu
 		sel.messages.hasReply = true // without chats, this only keeps a stop from counting as a timeout, so the name is enough
 	}
 	// Only chat metrics need IDs, and they also decide whether messages are read.
-	use.findIDs = sel.span != nil && (string(name) == "metadata" || sel.readsMessages && mayHoldIDs(name))
+	if sel.span != nil {
+		isContainer := sel.readsMessages && mayHoldIDs(name)
+		use.findIDs = isContainer || string(name) == "metadata"
+	}
 	switch known := keptAttributes[string(name)]; {
 	case known != nil:
 		a.name = known.name

@@ -34,7 +34,8 @@ func (p *Resource) set(attrs attributes) {
 		id.WriteString(attrs.text(name))
 		id.WriteByte('\n')
 	}
-	p.attrs, p.id = attrs, id.String()
+	p.attrs = attrs
+	p.id = id.String()
 	p.size = allocated(int(unsafe.Sizeof(*p))) + id.Cap() + attrs.size()
 }
 

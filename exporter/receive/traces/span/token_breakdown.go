@@ -84,12 +84,16 @@ func (b *breakdown) add(key string, n float64) {
 	case slices.Contains([]string{"input", "prompt", "output", "completion", "candidates"}, name):
 		d.base = max(d.base, n)
 		b.openAIStyle = b.openAIStyle || name == "prompt"
-	case has("ephemeral") || has("cache") && has("creat", "write"):
+	case has("ephemeral"), has("cache") && has("creat", "write"):
 		b.cacheWrite.add(n, isPart)
-		b.openAIStyle = b.openAIStyle || n > 0 && !strings.HasPrefix(name, "cache")
+		if n > 0 && !strings.HasPrefix(name, "cache") {
+			b.openAIStyle = true
+		}
 	case has("cache"):
 		b.cacheRead.add(n, isPart)
-		b.openAIStyle = b.openAIStyle || n > 0 && name != "cachereadinput"
+		if n > 0 && name != "cachereadinput" {
+			b.openAIStyle = true
+		}
 		if has("audio") {
 			b.cachedAudio = max(b.cachedAudio, n)
 		}
@@ -142,7 +146,8 @@ func (b *breakdown) sums() (in, out float64) {
 		return in, out
 	}
 	for _, uncached := range b.input.readings(0) {
-		if slices.Contains(outs, b.total-uncached) && (!b.openAIStyle || cached > uncached) {
+		mayExcludeCache := !b.openAIStyle || cached > uncached
+		if mayExcludeCache && slices.Contains(outs, b.total-uncached) {
 			return uncached + cached, b.total - uncached
 		}
 	}
@@ -163,7 +168,8 @@ func (b *breakdown) adoptDetails(from *breakdown) {
 			pair[0].add(n, false)
 		}
 	}
-	b.input.audio, b.output.audio = max(b.input.audio, from.input.audio), max(b.output.audio, from.output.audio)
+	b.input.audio = max(b.input.audio, from.input.audio)
+	b.output.audio = max(b.output.audio, from.output.audio)
 }
 
 // detailNames holds the names of the attributes in which a convention stores the details of a breakdown.

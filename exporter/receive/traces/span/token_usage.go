@@ -80,8 +80,14 @@ func (attrs *attributes) keepHighest(a attribute) {
 // and either has the operation of an LLM call or names a model and no other operation.
 func (s *Span) mayBeCallWithoutTokens() bool {
 	step := &Step{Span: s}
+	if HasTokens(step) {
+		return false
+	}
 	operation := genAI.activities[s.attrs.text(genAI.attribute)]
-	return !HasTokens(step) && (operation.kind == event.LLMCalled || !operation.known && ModelOf(step) != "")
+	if operation.known {
+		return operation.kind == event.LLMCalled
+	}
+	return ModelOf(step) != ""
 }
 
 // total returns the span's total token count if the span also has input and output counts, and 0
@@ -108,7 +114,10 @@ func (s *Step) inputExcludesCache(provider string) bool {
 	// Vercel's AI SDK includes cached tokens only since version 6, which is also the first to send
 	// the inputTokenDetails attributes.
 	case s.attrs.get(vercel.attribute) != nil:
-		return (maker == "anthropic" || maker == "aws.bedrock") && s.attrs.get("ai.usage.inputTokenDetails.noCacheTokens") == nil &&
+		if maker != "anthropic" && maker != "aws.bedrock" {
+			return false
+		}
+		return s.attrs.get("ai.usage.inputTokenDetails.noCacheTokens") == nil &&
 			s.attrs.get("ai.usage.inputTokenDetails.cacheReadTokens") == nil
 	}
 	return false

@@ -41,7 +41,8 @@ func (s *Span) noteUnreadID(prefix string, name []byte) {
 		subject = subject[:len(subject)-1]
 	}
 	isUser := endsWithAny(subject, userWords)
-	if !isUser && !endsWithAny(subject, conversationWords) || string(name) == "thread.id" {
+	looksLikeID := isUser || endsWithAny(subject, conversationWords)
+	if !looksLikeID || string(name) == "thread.id" {
 		return
 	}
 	attribute := TruncateName(strings.ToValidUTF8(prefix+string(name), "\uFFFD"))

@@ -22,7 +22,11 @@ func (w *Completed) CorrectClocks(now time.Time, maxPast, maxFuture time.Duratio
 	var shifted []*Turn
 	groupOf := func(t *Turn) group { return group{t.conversation.bot, t.end > uint64(latest)} }
 	for _, e := range w.Exchanges {
-		if t := e.Turn; !e.lateAnswer && t.start != 0 && (int64(t.start) < earliest || t.end > uint64(latest)) {
+		t := e.Turn
+		if e.lateAnswer || t.start == 0 {
+			continue
+		}
+		if int64(t.start) < earliest || t.end > uint64(latest) {
 			lastEnd.put(groupOf(t), max(lastEnd.get(groupOf(t)), t.start, t.end))
 			shifted = append(shifted, t)
 		}

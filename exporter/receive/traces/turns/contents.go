@@ -32,7 +32,8 @@ type contents struct {
 // survey sets the contents of a span and its waiting descendants, and sorts their children by time.
 func (n *node) survey() {
 	in := &contents{}
-	n.contents, n.ownName = in, n.NameDigest()
+	n.contents = in
+	n.ownName = n.NameDigest()
 	slices.SortStableFunc(n.children, func(a, b *node) int { return cmp.Compare(a.waitingSince(), b.waitingSince()) })
 	for _, child := range n.children {
 		if !child.counted {
@@ -52,9 +53,13 @@ func (n *node) survey() {
 	case n.Kind() == event.ToolCalled: // calls within a tool do not belong to the conversation with the user
 		*in = contents{hasProperID: in.hasProperID, hasLLMWork: in.hasLLMWork, hasTools: true, output: in.output, start: n.Start(), end: n.End()}
 	case n.IsChatCall():
+		in.hasLLMWork = true
+		in.start = n.Start()
+		in.end = n.End()
 		// A pause within a call precedes a retry. A guessed call may instead be a session that reports its total tokens.
-		in.hasLLMWork, in.start, in.end, in.paused = true, n.Start(), n.End(), in.paused && n.IsGuessed()
-		in.history, in.streamed = max(in.history, n.UserMessages()), in.streamed || n.Text(span.FirstChunk)+n.Text(span.FirstChunkMillis) != ""
+		in.paused = in.paused && n.IsGuessed()
+		in.history = max(in.history, n.UserMessages())
+		in.streamed = in.streamed || n.Text(span.FirstChunk)+n.Text(span.FirstChunkMillis) != ""
 		// Of two nested spans for the same call, prefer the span that describes the messages.
 		if in.firstCall == nil || n.LastRole() != "" {
 			in.firstCall = n
@@ -77,7 +82,8 @@ func (in *contents) addNames(child *node) {
 	named := child.contents.named
 	mixed := child.contents.mixed
 	if child.chat.id != "" {
-		named, mixed = child, child.Kind() != event.LLMCalled && child.Kind() != event.ToolCalled
+		named = child
+		mixed = child.Kind() != event.LLMCalled && child.Kind() != event.ToolCalled
 	}
 	if named != nil {
 		in.named = cmp.Or(in.named, named)
@@ -92,7 +98,7 @@ func (in *contents) addWork(next *contents) {
 	if next.end == 0 {
 		return
 	}
-	inToolLoop := in.lastCall != nil && in.lastCall.WantsTool() || next.firstCall != nil && next.firstCall.LastRole() == span.RoleTool
+	inToolLoop := in.endsWithToolRequest() || next.startsWithToolResult()
 	switch {
 	case in.end == 0:
 		in.start = next.start
@@ -125,7 +131,7 @@ func (n *node) replyRank() (rank replyRank) {
 			rank[0] = 1
 		}
 	}
-	if in.hasTools || in.lastCall != nil && in.lastCall.WantsTool() {
+	if in.hasTools || in.endsWithToolRequest() {
 		rank[1] = 1
 	}
 	rank[2] = int32(in.history)
@@ -133,4 +139,16 @@ func (n *node) replyRank() (rank replyRank) {
 		rank[3] = 1
 	}
 	return rank
+}
+
+func (in *contents) endsWithToolRequest() bool { return in.lastCall != nil && in.lastCall.WantsTool() }
+
+func (in *contents) startsWithToolResult() bool {
+	return in.firstCall != nil && in.firstCall.LastRole() == span.RoleTool
+}
+
+// mayHaveSeveralMessages reports whether the user had time to write again, and the history does not rule that out.
+func (in *contents) mayHaveSeveralMessages() bool {
+	sameHistory := in.history > 0 && in.newMessages == 0
+	return in.paused && !sameHistory
 }

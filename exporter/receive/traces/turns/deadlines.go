@@ -87,7 +87,8 @@ func (h deadlineHeap) Less(i, j int) bool { return h[i].due < h[j].due }
 
 func (h deadlineHeap) Swap(i, j int) {
 	h[i], h[j] = h[j], h[i]
-	h[i].heapIndex, h[j].heapIndex = int32(i), int32(j)
+	h[i].heapIndex = int32(i)
+	h[j].heapIndex = int32(j)
 }
 
 func (h *deadlineHeap) Push(x any) {
@@ -100,6 +101,8 @@ func (h *deadlineHeap) Push(x any) {
 func (h *deadlineHeap) Pop() any {
 	last := len(*h) - 1
 	n := (*h)[last]
-	n.scheduled, (*h)[last], *h = false, nil, (*h)[:last]
+	n.scheduled = false
+	(*h)[last] = nil
+	*h = (*h)[:last]
 	return n
 }

@@ -6,6 +6,9 @@ import "slices"
 // oldest are counted as evaluations.
 const maxPendingVotes = 5000
 
+// maxAwaitedKeys is the size above which pendingVotes.awaited is rebuilt, to drop the keys of votes that no longer wait.
+const maxAwaitedKeys = 4 * maxPendingVotes
+
 // Vote is a user's feedback on a reply: thumbs up, thumbs down or a CSAT rating. It can also be any
 // Langfuse score, because scores wait for their turn in the same way.
 type Vote struct {
@@ -51,7 +54,7 @@ func (c *Assembler) resolveVotes(w *Completed, roots []*node) (ready []Vote) {
 	hasResponse := c.indexResponses(w.Steps)
 	c.attachEvaluations(w.Steps)
 	added := slices.Concat(w.Votes, p.scores.takeDue(c.now))
-	if hasResponse || len(p.awaited) > 4*maxPendingVotes ||
+	if hasResponse || len(p.awaited) > maxAwaitedKeys ||
 		slices.ContainsFunc(roots, func(n *node) bool { return p.awaited[n.trace.key] }) ||
 		slices.ContainsFunc(w.Exchanges, func(e *Exchange) bool { return p.awaited[keyOf(e.conversation.id)] }) {
 		added = append(p.list, added...)
@@ -65,11 +68,15 @@ func (c *Assembler) resolveVotes(w *Completed, roots []*node) (ready []Vote) {
 			p.postpone(v)
 		}
 	}
-	for len(p.list) > maxPendingVotes || len(p.list) > 0 && p.list[0].timeout() <= c.now {
+	for len(p.list) > 0 {
+		if p.list[0].timeout() > c.now && len(p.list) <= maxPendingVotes {
+			break
+		}
 		if !p.list[0].Step.IsScoreDeletion() { // deleting a score that is not a known vote has no effect
 			ready = append(ready, p.list[0])
 		}
-		p.list[0], p.list = Vote{}, p.list[1:]
+		p.list[0] = Vote{}
+		p.list = p.list[1:]
 	}
 	return ready
 }

@@ -23,7 +23,8 @@ func (c *Assembler) indexResponses(steps []*Step) (awaited bool) {
 		}
 		r := response{keyOf(s.turn.conversation.bot), keyOf(id)}
 		if c.responses[r] != s.turn {
-			c.responses[r], t.responses = s.turn, append(t.responses, r)
+			c.responses[r] = s.turn
+			t.responses = append(t.responses, r)
 			t.queue.put(t)
 		}
 		awaited = awaited || c.votes.awaited[r.id]

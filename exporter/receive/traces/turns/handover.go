@@ -45,9 +45,13 @@ func HandoverToolMatcher(tools []string) func(tool string) bool {
 			joined := ""
 			for last := first; last < len(words) && len(joined) < longest; last++ {
 				joined += words[last]
+				count := wordCounts[joined]
 				// A single word, such as "support", is too common to match after just any prefix.
-				if count := wordCounts[joined]; (count > 1 || count == 1 && (first == 0 || qualified[first])) &&
-					(last+1 == len(words) || slices.Contains(toolSuffixes, words[last+1])) {
+				startsName := count > 1 || first == 0 || qualified[first]
+				if count == 0 || !startsName {
+					continue
+				}
+				if last+1 == len(words) || slices.Contains(toolSuffixes, words[last+1]) {
 					return true
 				}
 			}
@@ -98,7 +102,8 @@ type Handover struct {
 func (c *Assembler) findHandovers(done []*node, w *Completed, isHandoverTool func(tool string) bool) {
 	add := func(t *Turn, s *Step, at uint64) {
 		if !t.handoverRequested {
-			t.handoverRequested, c.stateOf(t.conversation.bot).lastHandover = true, t.start
+			t.handoverRequested = true
+			c.stateOf(t.conversation.bot).lastHandover = t.start
 			w.Handovers = append(w.Handovers, Handover{t, s, at})
 		}
 	}
@@ -116,7 +121,8 @@ func (c *Assembler) findHandovers(done []*node, w *Completed, isHandoverTool fun
 		}
 	}
 	for _, n := range done {
-		if n.turn == nil || n.parent != nil && n.parent.turn == n.turn {
+		isInnerSpan := n.parent != nil && n.parent.turn == n.turn
+		if n.turn == nil || isInnerSpan {
 			continue
 		}
 		state := c.stateOf(n.Bot())
@@ -144,6 +150,11 @@ func (c *Assembler) findHandovers(done []*node, w *Completed, isHandoverTool fun
 // the span's trace or conversation.
 func (n *node) turnEncloses(h earlyHandover) bool {
 	t := n.turn
-	return t.start <= h.at && h.at <= max(t.end, n.End()) &&
-		(h.conversation == keyOf(t.conversation.id) || h.conversation == keyOf("") && h.trace == n.trace.key)
+	if h.at < t.start || h.at > max(t.end, n.End()) {
+		return false
+	}
+	if h.conversation == keyOf(t.conversation.id) {
+		return true
+	}
+	return h.conversation == keyOf("") && h.trace == n.trace.key
 }

@@ -50,11 +50,17 @@ func (r *httpRequest) remember(t *Turn) {
 // servesApplication reports whether r, which may be nil, is a request from a user to the
 // application. Otherwise, it may be a call that the turn t has sent through an LLM gateway.
 func (r *httpRequest) servesApplication(t *Turn) bool {
-	return r != nil && r.endpoint != span.ModelEndpoint && (!r.hasCaller || r.trace != t.trace)
+	if r == nil || r.endpoint == span.ModelEndpoint {
+		return false
+	}
+	return !r.hasCaller || r.trace != t.trace
 }
 
 // isConnection reports whether the span covers a whole WebSocket connection.
 func (n *node) isConnection() bool {
-	return n.IsServer() &&
-		(n.IsUpgrade() || slices.ContainsFunc(n.children, func(child *node) bool { return child.Step != nil && child.IsSocketMessage() }))
+	if !n.IsServer() {
+		return false
+	}
+	isMessage := func(child *node) bool { return child.Step != nil && child.IsSocketMessage() }
+	return n.IsUpgrade() || slices.ContainsFunc(n.children, isMessage)
 }

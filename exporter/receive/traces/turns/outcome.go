@@ -161,14 +161,17 @@ func (n *node) replySpan() (found *node) {
 		if !child.IsActivity() && child.chat.id == "" {
 			child = child.contents.reply
 		}
-		if child != nil && (found == nil || cmp.Or(cmp.Compare(rank(child), rank(found)), cmp.Compare(child.End(), found.End())) > 0) {
+		if child == nil {
+			continue
+		}
+		if found == nil || cmp.Or(cmp.Compare(rank(child), rank(found)), cmp.Compare(child.End(), found.End())) > 0 {
 			found = child
 		}
 	}
 	return found
 }
 
-// reconcileTree applies [ReconcileOutcomes] to a span and its waiting descendants.
+// reconcileTree applies [span.ReconcileOutcomes] to a span and its waiting descendants.
 func reconcileTree(root *node) {
 	var steps []*span.Step
 	var collect func(*node)

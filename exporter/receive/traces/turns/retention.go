@@ -123,14 +123,17 @@ func (r *retention) tracesExceedLimit() bool {
 
 // evict drops counted traces until the limits are met, starting with the least useful traces.
 func (c *Assembler) evict(count *Evictions) {
-	for ; c.withoutTurns.Len() > 0 && (c.withoutTurns.size > c.Limits.WithoutTurns || c.tracesExceedLimit()); count.WithoutTurns++ {
+	for c.withoutTurns.Len() > 0 && (c.withoutTurns.size > c.Limits.WithoutTurns || c.tracesExceedLimit()) {
 		c.drop(c.withoutTurns.oldest())
+		count.WithoutTurns++
 	}
-	for ; c.finished.Len() > 0 && c.tracesExceedLimit(); count.Finished++ {
+	for c.finished.Len() > 0 && c.tracesExceedLimit() {
 		c.drop(c.finished.oldest())
+		count.Finished++
 	}
-	for ; c.recent.Len() > 0 && c.tracesExceedLimit(); count.Recent++ {
+	for c.recent.Len() > 0 && c.tracesExceedLimit() {
 		c.drop(c.recent.oldest())
+		count.Recent++
 	}
 }
 
@@ -189,7 +192,11 @@ func (c *Assembler) drop(t *traceTree) {
 func (t *traceTree) forgetInnerSpans() {
 	var kept smallMap[key, *node]
 	for _, e := range t.spans.entries {
-		if n := e.value; n.key == e.key && (n.turn != nil || n.request != nil || slices.ContainsFunc(n.children, (*node).awaitsParent)) {
+		n := e.value
+		if n.key != e.key { // an inner span, which shares the node of an outer span
+			continue
+		}
+		if n.turn != nil || n.request != nil || slices.ContainsFunc(n.children, (*node).awaitsParent) {
 			kept.put(e.key, n)
 		}
 	}
@@ -214,11 +221,14 @@ func (q *traceQueue) put(t *traceTree) {
 		if t.queue != nil {
 			t.queue.remove(t)
 		}
-		t.queue, t.element, t.size = q, q.PushBack(t), 0
+		t.queue = q
+		t.element = q.PushBack(t)
+		t.size = 0
 	}
 	size := int64(bytesPerTrace + (len(t.spans.entries)+len(t.spans.index))*bytesPerSpan + t.keptNodes*bytesPerNode +
 		len(t.turns)*bytesPerTurn + len(t.responses)*bytesPerResponse + len(t.conversation) + len(t.user))
-	q.size, t.size = q.size+size-t.size, size
+	q.size += size - t.size
+	t.size = size
 }
 
 func (q *traceQueue) remove(t *traceTree) {

@@ -146,7 +146,10 @@ func (n *node) enclosingTurn() *Turn {
 	if n.chat.id == "" {
 		named = n.contents.named
 	}
-	if named != nil && named.canStartTurn() && (named.chat.id != t.conversation.id || t.precedesMessageIn(n)) {
+	if named == nil || !named.canStartTurn() {
+		return t
+	}
+	if named.chat.id != t.conversation.id || t.precedesMessageIn(n) {
 		return nil
 	}
 	return t
@@ -160,10 +163,13 @@ func (n *node) continuedTurn() *Turn {
 		return nil
 	}
 	for _, known := range n.trace.latestTurns() {
-		if known.missingParent == keyOf(n.Span.ParentID()) && known.start <= n.Start() && n.Start() < known.lastStepEnd+minUserPause &&
-			(n.chat.id == "" || n.chat.id == known.conversation.id) {
+		isSibling := known.missingParent == keyOf(n.Span.ParentID())
+		followsAtOnce := known.start <= n.Start() && n.Start() < known.lastStepEnd+minUserPause
+		fitsConversation := n.chat.id == "" || n.chat.id == known.conversation.id
+		if isSibling && followsAtOnce && fitsConversation {
 			if n.End() >= known.lastStepEnd {
-				known.lastStepEnd, known.lastStepFailed = n.End(), n.failed()
+				known.lastStepEnd = n.End()
+				known.lastStepFailed = n.failed()
 			}
 			known.end = known.lastStepEnd
 			return known
@@ -181,7 +187,7 @@ func (n *node) adoptConversation() {
 	}
 	fillsSpan := in.start < n.Start()+minUserPause && n.End() < in.end+minUserPause
 	switch {
-	case n.Kind() == event.AgentFinished && (!in.paused || in.history > 0 && in.newMessages == 0),
+	case n.Kind() == event.AgentFinished && !in.mayHaveSeveralMessages(),
 		n.IsChatCall() && !in.paused,
 		!n.IsActivity() && in.hasTools && !in.paused && fillsSpan:
 		n.chat = in.named.chat
@@ -225,13 +231,18 @@ func (n *node) hasIncidentalID() bool {
 	if n.isConnection() && n.contents.named != nil {
 		return true
 	}
-	id, attribute := n.chat.id, n.chat.attribute
+	id := n.chat.id
+	attribute := n.chat.attribute
 	if !span.IsGenericAttribute(attribute) || n.FollowsConvention() {
 		return false
 	}
 	hasIDOfRequest := n.request != nil && n.request.conversation == keyOf(id)
 	automatic := n.HasRemoteParent() || hasIDOfRequest || strings.Contains(n.Scope(), "instrumentation")
-	return automatic && (!n.contents.hasLLMWork || n.contents.hasProperID && span.IsSessionAttribute(attribute))
+	if !automatic {
+		return false
+	}
+	containsConversation := n.contents.hasProperID && span.IsSessionAttribute(attribute)
+	return !n.contents.hasLLMWork || containsConversation
 }
 
 // turnBeside returns the turn of a tool call or LLM call that no turn's span encloses, or nil. A

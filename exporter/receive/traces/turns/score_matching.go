@@ -103,7 +103,9 @@ func (p *scoreState) takeDue(now int64) (due []Vote) {
 	p.immediate = nil
 	for at, ok := p.deadline(); ok && at <= now; at, ok = p.deadline() {
 		v := p.delayed[0]
-		p.delayed[0], p.delayed, v.arrivedAt = Vote{}, p.delayed[1:], now
+		p.delayed[0] = Vote{}
+		p.delayed = p.delayed[1:]
+		v.arrivedAt = now
 		due = append(due, v)
 	}
 	return due
@@ -112,19 +114,25 @@ func (p *scoreState) takeDue(now int64) (due []Vote) {
 // matchScore finds the turn of a score or deletion, and prepares v for translation. It
 // reports whether the turn is known.
 func (c *Assembler) matchScore(v *Vote) bool {
-	s, e, id := v.Step, &v.Step.Evaluations()[0], traceKey(v.Step.ID())
+	s := v.Step
+	e := &s.Evaluations()[0]
+	id := traceKey(s.ID())
 	if s.IsScoreDeletion() {
 		given, ok := c.votes.scores.withdrawable.Get(id)
 		if !ok || given.scoreNumber > v.scoreNumber {
 			return false
 		}
 		v.Turn = given.Turn
-	} else if v.Turn = c.scoredTurn(s); v.Turn == nil {
+	} else {
+		v.Turn = c.scoredTurn(s)
+	}
+	if v.Turn == nil {
 		return false
 	}
 	s.classified = s.WithBot(v.Turn.conversation.bot)
 	if !e.ByUser() {
-		s.turn, v.Turn = v.Turn, nil // a vote without a turn is written as an evaluation
+		s.turn = v.Turn
+		v.Turn = nil // a vote without a turn is written as an evaluation
 		return true
 	}
 	// Applications reuse a score's ID when the user changes the vote, and the user may change it back.
@@ -150,7 +158,7 @@ func (c *Assembler) scoredTurn(s *Step) *Turn {
 	if t == nil {
 		return nil
 	}
-	return lastTurnBefore(s.End(), t.turns[max(0, len(t.turns)-maxRecentTurns):])
+	return lastTurnBefore(s.End(), t.latestTurns())
 }
 
 // sessionTurns returns the recent turns of the session that a score names. If the score's bot has no

@@ -40,12 +40,14 @@ func (t *Turn) observe(n *node) {
 	if t.exchange != nil {
 		t.exchange.observeCall(n)
 	}
-	t.lastActivity, t.history = max(t.lastActivity, n.End()), max(t.history, n.UserMessages())
+	t.lastActivity = max(t.lastActivity, n.End())
+	t.history = max(t.history, n.UserMessages())
 	switch {
 	case n.IsGuessed() && span.HasTokens(n) && t.lastCallEnd != 0 && n.Duration() < minCallTime: // a usage record is no step of the loop
 	case n.Midpoint() >= t.lastCallEnd: // the next call
 		n.ranTools = slices.DeleteFunc(n.toolsBefore(t), span.IsPseudoTool)
-		t.lastCallStart, t.lastCallEnd = n.Start(), n.End()
+		t.lastCallStart = n.Start()
+		t.lastCallEnd = n.End()
 		t.wantsTool = n.WantsTool()
 		t.lastCallFailed = n.ErrorName() != ""
 		t.requestedTools = n.RequestedTools()
@@ -120,10 +122,16 @@ func (c *Assembler) deferAnswer(e *Exchange) {
 
 // releaseAnswers adds the deferred answers whose wait has ended to w.
 func (c *Assembler) releaseAnswers(w *Completed) {
-	for len(c.deferred) > 0 && (c.deferred[0].due <= c.now || !c.deferred[0].isCurrent() || len(c.deferred) > maxDeferredAnswers) {
-		if d := c.deferred[0]; d.isCurrent() {
+	for len(c.deferred) > 0 {
+		d := c.deferred[0]
+		keepsWaiting := d.isCurrent() && d.due > c.now && len(c.deferred) <= maxDeferredAnswers
+		if keepsWaiting {
+			return
+		}
+		if d.isCurrent() {
 			d.turn.resume(d.step, w)
 		}
-		c.deferred[0], c.deferred = deferredAnswer{}, c.deferred[1:]
+		c.deferred[0] = deferredAnswer{}
+		c.deferred = c.deferred[1:]
 	}
 }

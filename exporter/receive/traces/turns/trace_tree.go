@@ -127,7 +127,8 @@ func (c *Assembler) insert(t *traceTree, s *Step) *node {
 	n.arrivedAt = c.now
 	n.missing = nil
 	t.lastSpanAt = c.now
-	n.firstArrivalAt, n.turnStep = c.now, n.Kind() == event.LLMCalled && !t.voice && n.canStartTurn()
+	n.firstArrivalAt = c.now
+	n.turnStep = n.Kind() == event.LLMCalled && !t.voice && n.canStartTurn()
 	for _, child := range n.children {
 		if !child.counted {
 			child.parent = n
@@ -135,7 +136,9 @@ func (c *Assembler) insert(t *traceTree, s *Step) *node {
 			child.missing = nil
 			c.unschedule(child)
 			n.firstArrivalAt = min(n.firstArrivalAt, child.firstArrivalAt)
-			n.turnStep = n.turnStep || child.turnStep && n.Kind() != event.AgentFinished
+			if child.turnStep && !n.IsAgent() {
+				n.turnStep = true
+			}
 		}
 	}
 	if s.ParentID() != "" {
@@ -169,7 +172,9 @@ func (c *Assembler) attach(n *node) {
 			}
 		}
 	case parent.root() != n: // malformed traces can contain cycles
-		n.parent, n.ancestor, parent.children = parent, parent, append(parent.children, n)
+		n.parent = parent
+		n.ancestor = parent
+		parent.children = append(parent.children, n)
 	}
 }
 
@@ -198,7 +203,9 @@ func (n *node) root() *node {
 		top = top.ancestor
 	}
 	for n != top {
-		n, n.ancestor = n.ancestor, top
+		next := n.ancestor
+		n.ancestor = top
+		n = next
 	}
 	return top
 }

@@ -80,7 +80,9 @@ func newTurn(n *node, of conversation) *Turn {
 	t.conversation = conversation{t.origin.Value().Bot, strings.Clone(of.id)}
 	t.exchange = &Exchange{Turn: t, roots: []*node{n}, reply: n, Step: n.Step}
 	if !n.isFinalRoot() {
-		t.missingParent, t.lastStepEnd, t.lastStepFailed = keyOf(n.Span.ParentID()), n.End(), n.failed()
+		t.missingParent = keyOf(n.Span.ParentID())
+		t.lastStepEnd = n.End()
+		t.lastStepFailed = n.failed()
 	}
 	return t
 }
@@ -116,10 +118,14 @@ func (t *Turn) accompany(n *node, w *Completed) {
 		t.include(n)
 		return
 	}
-	t.trace, t.rank, t.signature, t.bareCall = n.trace.key, rank, n.signature(), n.IsChatCall()
+	t.trace = n.trace.key
+	t.rank = rank
+	t.signature = n.signature()
+	t.bareCall = n.IsChatCall()
 	t.proceed(n, w)
 	if t.exchange != nil {
-		t.exchange.reply, t.end = n, n.End()
+		t.exchange.reply = n
+		t.end = n.End()
 	}
 }
 
@@ -135,7 +141,8 @@ func (t *Turn) include(n *node) *Exchange {
 	if e != nil {
 		e.roots = append(e.roots, n)
 		if n.Start() < t.start && !e.lateAnswer {
-			t.start, t.id = n.Start(), strings.Clone(n.ID())
+			t.start = n.Start()
+			t.id = strings.Clone(n.ID())
 		}
 	}
 	return e

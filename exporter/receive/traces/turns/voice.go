@@ -17,7 +17,8 @@ func (c *Assembler) voiceTurnOf(n *node, w *Completed) *Turn {
 			return nil
 		}
 		t := c.startTurn(n, conversation{n.Bot(), cmp.Or(n.chat.id, n.trace.conversation)}, w)
-		t.exchange.followsSpeech, n.trace.userSpokeLast = n.trace.userSpokeLast, n.IsUserTurn()
+		t.exchange.followsSpeech = n.trace.userSpokeLast
+		n.trace.userSpokeLast = n.IsUserTurn()
 		return t
 	}
 	first := n.parent.turn
@@ -33,8 +34,13 @@ func (c *Assembler) voiceTurnOf(n *node, w *Completed) *Turn {
 
 // precedesVoiceMessage reports whether the span n is an LLM call for a later user message than the turn's.
 func (t *Turn) precedesVoiceMessage(n *node) bool {
-	return n.IsChatCall() && n.LastRole() == span.RoleUser && t.lastCallEnd != 0 && n.Start() >= t.lastCallEnd &&
-		(n.UserMessages() > t.history || n.Start() >= t.lastCallEnd+minUserPause)
+	if !n.IsChatCall() || n.LastRole() != span.RoleUser {
+		return false
+	}
+	if t.lastCallEnd == 0 || n.Start() < t.lastCallEnd {
+		return false
+	}
+	return n.UserMessages() > t.history || n.Start() >= t.lastCallEnd+minUserPause
 }
 
 // finalizeVoice decides which messages a voice turn has, and when they were sent. The span n is the
@@ -43,16 +49,19 @@ func (e *Exchange) finalizeVoice(n *node) {
 	latency, hasLatency := n.Latency()
 	switch {
 	case n.IsUserTurn(): // the user's message is complete when the speech ends
-		e.Answered, e.AskedAt = false, n.End()
+		e.Answered = false
+		e.AskedAt = n.End()
 	case n.IsAgentTurn():
 		e.Asked = n.HasUserInput() && !e.followsSpeech && !hasLatency // only speech has a latency
 	case e.firstCall == nil: // the first turn starts with the call, so it may be a fixed greeting
 		callsWereCounted := slices.ContainsFunc(n.children, func(child *node) bool { return child.Step == nil })
 		e.Asked = hasLatency || n.VoiceTurnNumber() != "1" || callsWereCounted
 	case e.firstCall.LastRole() != "":
-		e.Asked, e.Answered = e.firstCall.LastRole() == span.RoleUser, !e.lastCall.failed()
+		e.Asked = e.firstCall.LastRole() == span.RoleUser
+		e.Answered = !e.lastCall.failed()
 		if !hasLatency {
-			e.AskedAt, e.AnsweredAt = e.firstCall.Start(), e.lastCall.End()
+			e.AskedAt = e.firstCall.Start()
+			e.AnsweredAt = e.lastCall.End()
 		}
 	}
 	if hasLatency && !n.IsUserTurn() {
@@ -63,7 +72,8 @@ func (e *Exchange) finalizeVoice(n *node) {
 // noteCaller records the user ID of a span, for the turns of a voice agent. LiveKit puts the identity of
 // the AI agent into the same attribute, so an ID without a participant kind is only a fallback.
 func (t *traceTree) noteCaller(s *Step) {
-	id, attribute := s.user.id, s.user.attribute
+	id := s.user.id
+	attribute := s.user.attribute
 	kind := s.ParticipantKind()
 	certainty := probableUser
 	if kind != "" || !strings.HasPrefix(attribute, "lk.") || s.IsUserTurn() {

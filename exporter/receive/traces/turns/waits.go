@@ -42,7 +42,9 @@ func (c *Assembler) Waits(now int64) map[string]Wait {
 		if !seen[n.trace] {
 			of := source{conversation{n.Bot(), n.trace.conversation}, n.Scope()}
 			w.Traces++
-			w.Repeated = w.Repeated || of.id != "" && sources[of]
+			if of.id != "" && sources[of] {
+				w.Repeated = true
+			}
 			seen[n.trace] = true
 			sources[of] = true
 		}
