@@ -36,54 +36,54 @@ func Explain(saved []byte, c event.Config, report func(Explanation)) error {
 
 // Explain reports which events each span in a file of saved requests produces, or why it produces
 // none. It processes the requests in order.
-func (x Explainer) Explain(saved []byte, report func(Explanation)) error {
+func (e Explainer) Explain(saved []byte, report func(Explanation)) error {
 	var memory Memory
-	chats := turns.NewAssembler()
-	decoder := span.NewDecoder(x.Attributes)
+	assembler := turns.NewAssembler()
+	decoder := span.NewDecoder(e.Attributes)
 	decoder.AlwaysReadMessages = true
 	err := decoder.ReadSaved(saved, func(spans []*span.Span) {
 		var plain, optedIn []*span.Span
 		for _, s := range spans {
-			if s.OptedIn() || slices.Contains(x.ChatBots, s.ResolveBot(span.Path{})) {
+			if s.OptedIn() || slices.Contains(e.ChatBots, s.ResolveBot(span.Path{})) {
 				optedIn = append(optedIn, s)
 			} else {
 				plain = append(plain, s)
 			}
 		}
-		if x.Observer != nil {
-			x.Observer.Received(plain, span.Path{}, false)
-			x.Observer.Received(optedIn, span.Path{}, true)
+		if e.Observer != nil {
+			e.Observer.Received(plain, span.Path{}, false)
+			e.Observer.Received(optedIn, span.Path{}, true)
 		}
-		chats.Add(optedIn, span.Path{}, 0)
-		x.explainSteps(nil, report, func(t *Translator) []*Step { return t.Translate(plain, &memory, dedup.AlreadyStored) })
+		assembler.Add(optedIn, span.Path{}, 0)
+		e.explainSteps(nil, report, func(t *Translator) []*Step { return t.Translate(plain, &memory, dedup.AlreadyStored) })
 	})
 	if err != nil {
 		return err
 	}
-	x.explainTurns(chats, report)
+	e.explainTurns(assembler, report)
 	return nil
 }
 
 // explainTurns completes and explains all spans in the assembler.
-func (x Explainer) explainTurns(chats *turns.Assembler, report func(Explanation)) {
+func (e Explainer) explainTurns(assembler *turns.Assembler, report func(Explanation)) {
 	var memory Memory
-	isHandoverTool := turns.HandoverToolMatcher(x.HandoverTools)
+	isHandoverTool := turns.HandoverToolMatcher(e.HandoverTools)
 	completeUntil := func(end int64) {
-		for at, more := chats.NextDeadline(); more && at <= end; at, more = chats.NextDeadline() {
-			completed := chats.Complete(at, isHandoverTool)
-			x.explainSteps(completed, report, func(t *Translator) []*Step { return t.TranslateCompleted(completed, &memory) })
+		for at, more := assembler.NextDeadline(); more && at <= end; at, more = assembler.NextDeadline() {
+			completed := assembler.Complete(at, isHandoverTool)
+			e.explainSteps(completed, report, func(t *Translator) []*Step { return t.TranslateCompleted(completed, &memory) })
 		}
 	}
 	completeUntil(int64(turns.GracePeriod))
-	if x.Observer != nil { // the file has ended, so the remaining spans will wait in vain
-		x.Observer.Waiting(chats.Waits(int64(turns.ParentTimeout)))
+	if e.Observer != nil { // the file has ended, so the remaining spans will wait in vain
+		e.Observer.Waiting(assembler.Waits(int64(turns.ParentTimeout)))
 	}
 	completeUntil(math.MaxInt64)
 }
 
 // explainSteps calls the given translation function and reports an Explanation for each span that
 // it processed. The argument "completed" is nil if the spans did not come from the assembler.
-func (x Explainer) explainSteps(completed *turns.Completed, report func(Explanation), translate func(*Translator) []*Step) {
+func (e Explainer) explainSteps(completed *turns.Completed, report func(Explanation), translate func(*Translator) []*Step) {
 	explanations := map[*span.Span]*Explanation{}
 	var explained []*Step
 	of := func(s *Step) *Explanation {
@@ -95,10 +95,10 @@ func (x Explainer) explainSteps(completed *turns.Completed, report func(Explanat
 	}
 	var outcome Outcome
 	outcome.Steps = translate(&Translator{
-		Config: x.Config,
-		Emit: func(s *Step, e *event.Event, payload []byte) {
+		Config: e.Config,
+		Emit: func(s *Step, emitted *event.Event, payload []byte) {
 			of(s).Events = append(of(s).Events, payload)
-			outcome.Add(s, e, false)
+			outcome.Add(s, emitted, false)
 		},
 		Reject: func(s *Step, _ *event.Reject, why string) {
 			of(s).Reason = why
@@ -108,20 +108,20 @@ func (x Explainer) explainSteps(completed *turns.Completed, report func(Explanat
 	if completed != nil {
 		outcome.Turns = completed.Turns()
 	}
-	if x.Observer != nil {
-		x.Observer.Translated(&outcome)
+	if e.Observer != nil {
+		e.Observer.Translated(&outcome)
 	}
 	for _, s := range outcome.Steps {
-		f := of(s)
-		if len(f.Events) == 0 && !f.Rejected {
-			f.Reason = s.reasonForNoEvent()
+		explanation := of(s)
+		if len(explanation.Events) == 0 && !explanation.Rejected {
+			explanation.Reason = s.reasonForNoEvent()
 		}
-		report(*f)
+		report(*explanation)
 		delete(explanations, s.Span)
 	}
 	for _, s := range explained { // a deferred answer belongs to a span that was reported earlier
-		if f := explanations[s.Span]; f != nil {
-			report(*f)
+		if explanation := explanations[s.Span]; explanation != nil {
+			report(*explanation)
 		}
 	}
 }

@@ -35,28 +35,28 @@ func NewSeenTraces(c Config, events event.Config, started time.Time) *SeenTraces
 // HasCalls reports whether LLM calls of the trace were stored before the receiver started. It
 // searches only the last maxScannedMessages events. If the event stream cannot be read, HasCalls
 // guesses: it returns true if the agent ended after the receiver started.
-func (r *SeenTraces) HasCalls(trace string, ended time.Time) bool {
-	r.once.Do(r.load)
-	if r.calls == nil {
-		return ended.After(r.started)
+func (s *SeenTraces) HasCalls(trace string, ended time.Time) bool {
+	s.once.Do(s.load)
+	if s.calls == nil {
+		return ended.After(s.started)
 	}
-	return r.calls[trace]
+	return s.calls[trace]
 }
 
-func (r *SeenTraces) load() {
-	if r.Conn == nil {
+func (s *SeenTraces) load() {
+	if s.Conn == nil {
 		return
 	}
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Second)
 	defer cancel()
-	for _, request := range []string{"STREAM.INFO." + r.EventStream, "CONSUMER.CREATE." + r.EventStream + ".probe"} {
-		if r.API.CheckPermission(ctx, r.Conn, request) != nil { // without permission, the real request would time out
+	for _, request := range []string{"STREAM.INFO." + s.EventStream, "CONSUMER.CREATE." + s.EventStream + ".probe"} {
+		if s.API.CheckPermission(ctx, s.Conn, request) != nil { // without permission, the real request would time out
 			return
 		}
 	}
 	calls := map[string]bool{}
-	decoder := event.NewDecoder(r.events)
-	err := jetstream.ReadLast(ctx, r.Conn, jetstream.Options{API: r.API, Stream: r.EventStream, Failed: r.Failed}, maxScannedMessages, 0,
+	decoder := event.NewDecoder(s.events)
+	err := jetstream.ReadLast(ctx, s.Conn, jetstream.Options{API: s.API, Stream: s.EventStream, Failed: s.Failed}, maxScannedMessages, 0,
 		func(m stream.Message) {
 			var e event.Event
 			if decoder.Decode(m.Header, m.Data, &e) == nil && e.Kind == event.LLMCalled && strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) {
@@ -65,6 +65,6 @@ func (r *SeenTraces) load() {
 			}
 		})
 	if err == nil {
-		r.calls = calls
+		s.calls = calls
 	}
 }

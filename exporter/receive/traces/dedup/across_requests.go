@@ -61,96 +61,98 @@ const (
 
 // rotate starts a new generation when the current generation is full, and discards the previous
 // generation, except for what [forgottenCalls] keeps.
-func (r *Deduplicator) rotate() {
-	if r.current.spans == nil || len(r.current.spans)+len(r.current.descendants) >= maxRemembered {
-		r.forgotten.addFrom(&r.previous)
-		r.previous = r.current
-		r.current = generation{
+func (d *Deduplicator) rotate() {
+	if d.current.spans == nil || len(d.current.spans)+len(d.current.descendants) >= maxRemembered {
+		d.forgotten.addFrom(&d.previous)
+		d.previous = d.current
+		d.current = generation{
 			descendants: map[digest][]descendant{}, spans: map[digest]*seenStep{}, byKey: map[digest][]*seenStep{}, scopes: map[string]string{},
 		}
 	}
 }
 
 // await remembers a nested span until its ancestor with the given ID arrives in a later request.
-func (r *Deduplicator) await(id digest, d descendant) {
-	d.step = nil
-	r.rotate()
-	list := r.current.descendants[id]
-	equivalent := func(o descendant) bool { return o.dedupKey == d.dedupKey && o.bot == d.bot && o.byAgent == d.byAgent }
+func (d *Deduplicator) await(id digest, nested descendant) {
+	nested.step = nil
+	d.rotate()
+	list := d.current.descendants[id]
+	equivalent := func(o descendant) bool {
+		return o.dedupKey == nested.dedupKey && o.bot == nested.bot && o.byAgent == nested.byAgent
+	}
 	if i := slices.IndexFunc(list, equivalent); i >= 0 {
 		if list[i].delivery.failed() {
-			list[i] = d
+			list[i] = nested
 		}
-	} else if len(list) < d.listLimit() {
-		r.current.descendants[id] = append(list, d)
+	} else if len(list) < nested.listLimit() {
+		d.current.descendants[id] = append(list, nested)
 	}
 }
 
-func (r *Deduplicator) lookup(id digest) *seenStep {
-	for _, m := range []*generation{&r.current, &r.previous} {
-		if p := m.spans[id]; p != nil && !p.delivery.failed() {
-			return p
+func (d *Deduplicator) lookup(id digest) *seenStep {
+	for _, g := range []*generation{&d.current, &d.previous} {
+		if seen := g.spans[id]; seen != nil && !seen.delivery.failed() {
+			return seen
 		}
 	}
 	return nil
 }
 
 // remember records a span so that its duplicates can be detected in later requests.
-func (r *Deduplicator) remember(s *Step, from *Delivery) {
-	r.rotate()
-	if len(r.spare) == 0 {
-		r.spare = make([]seenStep, 64)
+func (d *Deduplicator) remember(s *Step, from *Delivery) {
+	d.rotate()
+	if len(d.spare) == 0 {
+		d.spare = make([]seenStep, 64)
 	}
-	p := &r.spare[0]
-	r.spare = r.spare[1:]
-	*p = seenStep{
+	seen := &d.spare[0]
+	d.spare = d.spare[1:]
+	*seen = seenStep{
 		id: s.idDigest, parent: s.parentDigest, scope: digestOf(s.Scope()), bot: digestOf(s.Bot()), dedupKey: digestOf(s.DedupKey()),
 		Interval: s.Interval(), trace: digestOf(s.Trace()), guessed: s.IsGuessed(), usageTwin: s.usageTwin,
 		counted: s.HasOwnEvent(), tokens: span.HasTokens(s), calls: s.HasOwnEvent() && s.HasOwnCalls(), delivery: from,
 	}
-	repeated := r.lookup(p.id) != nil
-	r.current.spans[p.id] = p
-	if !p.counted {
+	repeated := d.lookup(seen.id) != nil
+	d.current.spans[seen.id] = seen
+	if !seen.counted {
 		return
 	}
-	if p.guessed && p.tokens {
-		r.current.hasUsageRecords = true
+	if seen.guessed && seen.tokens {
+		d.current.hasUsageRecords = true
 	}
-	if only, known := r.current.scopes[s.Process()]; !known {
-		r.current.scopes[s.Process()] = s.Scope()
+	if only, known := d.current.scopes[s.Process()]; !known {
+		d.current.scopes[s.Process()] = s.Scope()
 	} else if only != s.Scope() {
-		r.current.scopes[s.Process()] = ""
+		d.current.scopes[s.Process()] = ""
 	}
 	for _, key := range s.pairKeys() {
 		if key == 0 {
 			continue
 		}
-		list := r.current.byKey[key]
+		list := d.current.byKey[key]
 		if repeated {
-			list = slices.DeleteFunc(list, func(o *seenStep) bool { return o.id == p.id })
+			list = slices.DeleteFunc(list, func(o *seenStep) bool { return o.id == seen.id })
 		}
 		if len(list) >= maxPerKey {
 			list = slices.Delete(list, 0, maxPerKey/2) // delete half at once to amortize the copying
 		}
-		r.current.byKey[key] = append(list, p)
+		d.current.byKey[key] = append(list, seen)
 	}
 }
 
 // severalScopes reports whether the process that sent the span has also sent counted spans from
 // another instrumentation.
-func (r *Deduplicator) severalScopes(s *Step) bool {
-	for _, m := range []*generation{&r.previous, &r.current} {
-		if only, known := m.scopes[s.Process()]; known && only != s.Scope() {
+func (d *Deduplicator) severalScopes(s *Step) bool {
+	for _, g := range []*generation{&d.previous, &d.current} {
+		if only, known := g.scopes[s.Process()]; known && only != s.Scope() {
 			return true
 		}
 	}
 	return false
 }
 
-// canReplace reports whether the later span s may be dropped as a duplicate of the remembered span
-// p. Each remembered span can suppress only one span ID, but does so again if that span is resent.
-func (p *seenStep) canReplace(s *Step) bool {
-	return p.counted && !p.delivery.failed() && p.duplicateID.isUnsetOr(s.idDigest)
+// canReplace reports whether the later span s may be dropped as a duplicate of the remembered span.
+// Each remembered span can suppress only one span ID, but does so again if that span is resent.
+func (seen *seenStep) canReplace(s *Step) bool {
+	return seen.counted && !seen.delivery.failed() && seen.duplicateID.isUnsetOr(s.idDigest)
 }
 
 // listLimit returns the number of descendants of one ancestor from which d is no longer remembered.

@@ -105,15 +105,15 @@ func (a *instrumentedAgents) explainsMissingCalls(run *Step) bool {
 
 // dropTotalsOfInstrumentedAgents keeps the token totals of runs from being counted if their calls are
 // probably counted elsewhere. The span stream needs no such guess, because it has the spans of all receivers.
-func (r *Deduplicator) dropTotalsOfInstrumentedAgents(steps []*Step) {
+func (d *Deduplicator) dropTotalsOfInstrumentedAgents(steps []*Step) {
 	for _, s := range steps {
 		if s.IsChatCall() && s.parentStep == nil {
-			r.instrumented.addCaller(s)
+			d.instrumented.addCaller(s)
 		}
 	}
 	for _, s := range steps {
 		if s.HasOwnCalls() && s.HasOwnEvent() {
-			s.called = r.instrumented.explainsMissingCalls(s)
+			s.called = d.instrumented.explainsMissingCalls(s)
 		}
 	}
 }

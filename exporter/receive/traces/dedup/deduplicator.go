@@ -47,25 +47,25 @@ type batch struct {
 }
 
 // Request deduplicates the spans of a request to this receiver. The result has one step for each span, in the same order.
-func (r *Deduplicator) Request(classified []*span.Step, from *Delivery) []*Step {
+func (d *Deduplicator) Request(classified []*span.Step, from *Delivery) []*Step {
 	steps := make([]*Step, len(classified))
 	storage := make([]Step, len(classified))
 	for i, s := range classified {
 		storage[i].classified = s
 		steps[i] = &storage[i]
 	}
-	b := batch{Deduplicator: r, delivery: from, partial: true}
+	b := batch{Deduplicator: d, delivery: from, partial: true}
 	b.deduplicate(steps)
 	return steps
 }
 
 // Stream is like [Deduplicator.Request] for spans from the span stream, which has the spans of all receivers.
-func (r *Deduplicator) Stream(classified []*span.Step) []*Step {
+func (d *Deduplicator) Stream(classified []*span.Step) []*Step {
 	steps := make([]*Step, len(classified))
 	for i, s := range classified {
 		steps[i] = Alone(s) // allocated one by one, because a vote that waits for its turn must not keep the others in memory
 	}
-	b := batch{Deduplicator: r, delivery: AlreadyStored}
+	b := batch{Deduplicator: d, delivery: AlreadyStored}
 	b.deduplicate(steps)
 	return steps
 }
@@ -117,8 +117,8 @@ func (b *batch) deduplicate(steps []*Step) {
 
 // recallDescendants compares a span and its ancestors with the nested spans of earlier requests.
 func (b *batch) recallDescendants(s *Step) {
-	for _, m := range []*generation{&b.previous, &b.current} {
-		for _, d := range m.descendants[s.idDigest] {
+	for _, g := range []*generation{&b.previous, &b.current} {
+		for _, d := range g.descendants[s.idDigest] {
 			if !d.delivery.failed() {
 				b.notifyAncestors(s.idDigest, d)
 			}
@@ -131,11 +131,11 @@ func (b *batch) recallDescendants(s *Step) {
 
 // calledBefore reports whether an agent's token counts include LLM calls that were counted before
 // the receiver started.
-func (r *Deduplicator) calledBefore(s *Step) bool {
-	if r.HadCallsBeforeStart == nil || s.Start() >= uint64(r.StartedAt.UnixNano()) {
+func (d *Deduplicator) calledBefore(s *Step) bool {
+	if d.HadCallsBeforeStart == nil || s.Start() >= uint64(d.StartedAt.UnixNano()) {
 		return false
 	}
-	return r.HadCallsBeforeStart(s.Trace(), time.Unix(0, int64(s.End())))
+	return d.HadCallsBeforeStart(s.Trace(), time.Unix(0, int64(s.End())))
 }
 
 // maxDepth limits how deeply calls and agent runs may be nested. It bounds the cost of looking up a
@@ -185,24 +185,24 @@ func (b *batch) notifyAncestors(id digest, d descendant) {
 			id = s.parentDigest
 			continue
 		}
-		p := b.lookup(id)
-		if p == nil {
+		seen := b.lookup(id)
+		if seen == nil {
 			b.await(id, d)
 			return
 		}
-		if p.dedupKey != 0 && p.bot == digestOf(d.bot) {
+		if seen.dedupKey != 0 && seen.bot == digestOf(d.bot) {
 			switch {
 			case d.step == nil:
-			case d.call && p.calls: // the agent's event already includes the tokens of all nested calls
+			case d.call && seen.calls: // the agent's event already includes the tokens of all nested calls
 				d.step.called = true
 				d.step.reported = d.step.reported || !d.byAgent
-				b.delivery.dependOn(p.delivery)
-			case !d.byAgent && p.reportsAllOf(&d) && p.canReplace(d.step):
-				b.reportedBefore(p, d.step)
+				b.delivery.dependOn(seen.delivery)
+			case !d.byAgent && seen.reportsAllOf(&d) && seen.canReplace(d.step):
+				b.reportedBefore(seen, d.step)
 			}
 			return
 		}
-		id = p.parent
+		id = seen.parent
 		d.viaEarlierRequest = true
 	}
 }
@@ -235,12 +235,12 @@ func (b *batch) absorb(s *Step, d *descendant) bool {
 	return true
 }
 
-// reportedBefore suppresses the event of span s, because span p from an earlier request has already
+// reportedBefore suppresses the event of span s, because a span from an earlier request has already
 // reported the same call or agent run.
-func (b *batch) reportedBefore(p *seenStep, s *Step) {
-	p.duplicateID = s.idDigest
+func (b *batch) reportedBefore(seen *seenStep, s *Step) {
+	seen.duplicateID = s.idDigest
 	s.reported = true
-	b.delivery.dependOn(p.delivery)
+	b.delivery.dependOn(seen.delivery)
 }
 
 // hasKnownAncestor reports whether a span is nested in an LLM call, tool call or agent run.
@@ -267,10 +267,10 @@ func (b *batch) isNeededLater(s *Step) bool {
 	return s.LeavesProcess() && b.hasKnownAncestor(s)
 }
 
-// reportsAllOf reports whether p has the same activity as a nested span, and has tokens if that span has.
-func (p *seenStep) reportsAllOf(nested *descendant) bool {
-	losesTokens := nested.tokens && !p.tokens
-	return !losesTokens && p.dedupKey == digestOf(nested.dedupKey)
+// reportsAllOf reports whether the remembered span has the same activity as a nested span, and has tokens if that span has.
+func (seen *seenStep) reportsAllOf(nested *descendant) bool {
+	losesTokens := nested.tokens && !seen.tokens
+	return !losesTokens && seen.dedupKey == digestOf(nested.dedupKey)
 }
 
 // mayDuplicate reports whether s can have the same activity as a nested span. A guessed call matches any LLM call.

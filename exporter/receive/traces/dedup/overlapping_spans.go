@@ -139,14 +139,14 @@ func pairWithoutTokens(steps []*Step) {
 // that is closest in time is chosen.
 func (b *batch) twin(s *Step, key digest) (nearest *seenStep) {
 	scope := digestOf(s.Scope())
-	for _, m := range []*generation{&b.previous, &b.current} {
-		for _, p := range m.byKey[key] {
-			isCandidate := p.scope != scope && p.Start <= s.Midpoint() && s.Midpoint() <= p.End && p.canReplace(s)
+	for _, g := range []*generation{&b.previous, &b.current} {
+		for _, seen := range g.byKey[key] {
+			isCandidate := seen.scope != scope && seen.Start <= s.Midpoint() && s.Midpoint() <= seen.End && seen.canReplace(s)
 			if !isCandidate {
 				continue
 			}
-			if nearest == nil || s.distance(p) < s.distance(nearest) {
-				nearest = p
+			if nearest == nil || s.distance(seen) < s.distance(nearest) {
+				nearest = seen
 			}
 		}
 	}
@@ -155,8 +155,8 @@ func (b *batch) twin(s *Step, key digest) (nearest *seenStep) {
 
 // distance returns the difference between the start times of two steps plus the difference between
 // their end times.
-func (s *Step) distance(p *seenStep) float64 {
-	return math.Abs(float64(s.Start())-float64(p.Start)) + math.Abs(float64(s.End())-float64(p.End))
+func (s *Step) distance(seen *seenStep) float64 {
+	return math.Abs(float64(s.Start())-float64(seen.Start)) + math.Abs(float64(s.End())-float64(seen.End))
 }
 
 // match takes the steps of two instrumentations and marks those that report the same call as

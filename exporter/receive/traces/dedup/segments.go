@@ -20,13 +20,13 @@ func newSegment(name string) Segment {
 	return Segment{unique.Make(name)}
 }
 
-func (n Segment) isSet() bool { return n != Segment{} }
+func (s Segment) isSet() bool { return s != Segment{} }
 
-func (n Segment) String() string {
-	if !n.isSet() {
+func (s Segment) String() string {
+	if !s.isSet() {
 		return ""
 	}
-	return n.handle.Value()
+	return s.handle.Value()
 }
 
 // segmentMemory holds the segments of the latest spans that had one, by span ID, so that children in

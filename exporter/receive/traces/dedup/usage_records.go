@@ -36,10 +36,10 @@ func (b *batch) pairUsageRecords(steps []*Step) {
 		if s.usageTwin != 0 {
 			continue
 		}
-		if p := b.earlierUsageTwin(s); p != nil {
-			p.usageTwin = s.idDigest
+		if seen := b.earlierUsageTwin(s); seen != nil {
+			seen.usageTwin = s.idDigest
 			s.reported = true
-			b.delivery.dependOn(p.delivery)
+			b.delivery.dependOn(seen.delivery)
 		}
 	}
 }
@@ -96,13 +96,13 @@ func (b *batch) earlierUsageTwin(s *Step) (nearest *seenStep) {
 	at := s.Interval()
 	for _, name := range s.modelNames() {
 		key.value = name
-		for _, m := range []*generation{&b.previous, &b.current} {
-			for _, p := range m.byKey[digestOf(key)] {
-				if p.trace != trace || !p.canPairUsage(s) {
+		for _, g := range []*generation{&b.previous, &b.current} {
+			for _, seen := range g.byKey[digestOf(key)] {
+				if seen.trace != trace || !seen.canPairUsage(s) {
 					continue
 				}
-				if nearest == nil || at.EndGap(p.Interval) < at.EndGap(nearest.Interval) {
-					nearest = p
+				if nearest == nil || at.EndGap(seen.Interval) < at.EndGap(nearest.Interval) {
+					nearest = seen
 				}
 			}
 		}
@@ -112,13 +112,13 @@ func (b *batch) earlierUsageTwin(s *Step) (nearest *seenStep) {
 
 // canPairUsage reports whether two spans with the same trace, model and tokens are a call and its
 // usage record, in either order.
-func (p *seenStep) canPairUsage(s *Step) bool {
+func (seen *seenStep) canPairUsage(s *Step) bool {
 	record := s.Interval()
-	call := p.Interval
-	if p.guessed {
+	call := seen.Interval
+	if seen.guessed {
 		record, call = call, record
 	}
-	return p.guessed != s.IsGuessed() && p.usageTwin.isUnsetOr(s.idDigest) && !p.delivery.failed() && mayRecord(record, call)
+	return seen.guessed != s.IsGuessed() && seen.usageTwin.isUnsetOr(s.idDigest) && !seen.delivery.failed() && mayRecord(record, call)
 }
 
 // modelNames returns the names of the requested model and the model that responded, in the form

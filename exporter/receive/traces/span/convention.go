@@ -49,9 +49,9 @@ func agentRun(k event.AgentKind) activity {
 }
 
 // namedBySpan marks a tool call or agent run whose name can be taken from the span's name.
-func namedBySpan(w activity) activity {
-	w.spanNamed = true
-	return w
+func namedBySpan(a activity) activity {
+	a.spanNamed = true
+	return a
 }
 
 // ignored is the activity of spans that never count as an LLM call, tool call or agent run, even if

@@ -11,9 +11,9 @@ import (
 
 // summingChildren marks an agent run whose token counts are the sum of LLM calls that always have
 // their own spans.
-func summingChildren(w activity) activity {
-	w.sumsChildren = true
-	return w
+func summingChildren(a activity) activity {
+	a.sumsChildren = true
+	return a
 }
 
 // vercel covers Vercel's AI SDK up to version 6. Each LLM call has its own span, nested in a span

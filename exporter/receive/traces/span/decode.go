@@ -51,9 +51,9 @@ func (d *Decoder) Spans(in io.Reader, isJSON bool, each func(*Span) error) error
 }
 
 func (d *Decoder) spansInProtobuf(in io.Reader, packed bool, each func(*Span) error) error {
-	return d.eachInProtobuf(in, packed, func(w *protoReader, scope string, from *Resource) error {
-		s := w.span(scope, from)
-		if w.err != nil {
+	return d.eachInProtobuf(in, packed, func(r *protoReader, scope string, from *Resource) error {
+		s := r.span(scope, from)
+		if r.err != nil {
 			return nil
 		}
 		return each(s)

@@ -23,36 +23,36 @@ func ReadEvaluations(in io.Reader, isJSON bool, each func(*Span) error) error {
 // Evaluations is the [Reader] for log requests. It converts each evaluation record into a span that
 // has no start time and is a child of the evaluated span. It skips all other records.
 func (d *Decoder) Evaluations(in io.Reader, isJSON bool, each func(*Span) error) error {
-	pass := func(r *logs.LogRecord, attrs attributes, scope string, from *Resource, encode func(dst, id []byte) []byte) error {
-		if cmp.Or(r.EventName, attrs.text("event.name")) != evaluationEvent {
+	pass := func(record *logs.LogRecord, attrs attributes, scope string, from *Resource, encode func(dst, id []byte) []byte) error {
+		if cmp.Or(record.EventName, attrs.text("event.name")) != evaluationEvent {
 			return nil
 		}
 		s := from.newSpan(scope)
 		s.name = evaluationEvent
 		s.attrs = attrs
-		s.end = cmp.Or(r.TimeUnixNano, r.ObservedTimeUnixNano)
-		s.parent = idOf(r.TraceId, r.SpanId, encode)
+		s.end = cmp.Or(record.TimeUnixNano, record.ObservedTimeUnixNano)
+		s.parent = idOf(record.TraceId, record.SpanId, encode)
 		same := contentHash(s)
-		of := string(encode(nil, r.TraceId))
+		of := string(encode(nil, record.TraceId))
 		s.id = ShortenID(cmp.Or(of, hex.EncodeToString(same[8:24])) + "/" + hex.EncodeToString(same[:8]))
 		return each(s)
 	}
 	if !isJSON {
-		return notOTLP(d.eachInProtobuf(in, false, func(w *protoReader, scope string, from *Resource) error {
-			r, attrs := w.logRecord()
-			if w.err != nil {
+		return notOTLP(d.eachInProtobuf(in, false, func(r *protoReader, scope string, from *Resource) error {
+			record, attrs := r.logRecord()
+			if r.err != nil {
 				return nil
 			}
-			return pass(r, attrs, scope, from, hex.AppendEncode)
+			return pass(record, attrs, scope, from, hex.AppendEncode)
 		}))
 	}
 	keys := listKeys{"resourceLogs", "scopeLogs", "logRecords"}
 	return notOTLP(d.eachInJSON(in, keys, func(v jsontext.Value, scope string, from *Resource) error {
-		var r logs.LogRecord
-		if err := unmarshal(v, &r); err != nil {
+		var record logs.LogRecord
+		if err := unmarshal(v, &record); err != nil {
 			return err
 		}
-		return pass(&r, d.attributesOf(r.Attributes, scope), scope, from, hexOfJSON)
+		return pass(&record, d.attributesOf(record.Attributes, scope), scope, from, hexOfJSON)
 	}))
 }
 

@@ -192,16 +192,16 @@ func scoresOf(steps []*Step) (scores []stepScore) {
 
 // Decide sets the scale of the scores in one request. It first learns from all of them, so that a 4
 // also corrects the reading of a 1 that precedes it.
-func (k *ScoreScales) Decide(steps []*Step) {
+func (scales *ScoreScales) Decide(steps []*Step) {
 	scores := scoresOf(steps)
 	if len(scores) == 0 {
 		return
 	}
-	k.mu.Lock()
-	defer k.mu.Unlock()
+	scales.mu.Lock()
+	defer scales.mu.Unlock()
 	histories := make([]*scaleHistory, len(scores))
 	for i, s := range scores {
-		h := k.historyOf(scoreName{hashOf(s.step.bot), hashOf(s.name), s.byUser})
+		h := scales.historyOf(scoreName{hashOf(s.step.bot), hashOf(s.name), s.byUser})
 		h.learn(s.Evaluation, hashOf(s.step.id))
 		h.updateWarning(s.Evaluation)
 		histories[i] = h
@@ -214,11 +214,11 @@ func (k *ScoreScales) Decide(steps []*Step) {
 	}
 }
 
-func (k *ScoreScales) historyOf(name scoreName) *scaleHistory {
-	h, ok := k.histories.Get(name)
+func (scales *ScoreScales) historyOf(name scoreName) *scaleHistory {
+	h, ok := scales.histories.Get(name)
 	if !ok {
 		h = &scaleHistory{}
-		k.histories.Put(name, h, maxScoreNames)
+		scales.histories.Put(name, h, maxScoreNames)
 	}
 	return h
 }

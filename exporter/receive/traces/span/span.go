@@ -21,28 +21,28 @@ var identityAttributes = []string{"service.name", "service.namespace", "service.
 	"process.pid"}
 
 func newResource(attrs attributes) *Resource {
-	p := &Resource{}
-	p.set(attrs)
-	return p
+	r := &Resource{}
+	r.set(attrs)
+	return r
 }
 
 // set replaces the attributes. The decoders need it because a request may list a resource's
 // attributes after its spans.
-func (p *Resource) set(attrs attributes) {
+func (r *Resource) set(attrs attributes) {
 	var id strings.Builder
 	for _, name := range identityAttributes {
 		id.WriteString(attrs.text(name))
 		id.WriteByte('\n')
 	}
-	p.attrs = attrs
-	p.id = id.String()
-	p.size = allocated(int(unsafe.Sizeof(*p))) + id.Cap() + attrs.size()
+	r.attrs = attrs
+	r.id = id.String()
+	r.size = allocated(int(unsafe.Sizeof(*r))) + id.Cap() + attrs.size()
 }
 
 // newSpan returns an empty span of the resource.
-func (p *Resource) newSpan(scope string) *Span {
-	p.spans++
-	return &Span{scope: scope, resource: p}
+func (r *Resource) newSpan(scope string) *Span {
+	r.spans++
+	return &Span{scope: scope, resource: r}
 }
 
 // Span is a decoded OTLP span, reduced to the fields and attributes that this package uses.

@@ -43,28 +43,28 @@ func NewAssembler() *Assembler {
 //
 // To keep memory bounded, the caller must then call [Assembler.Complete] for as long as
 // [Assembler.OverLimit] is true.
-func (c *Assembler) Add(spans []*span.Span, path span.Path, at int64) {
-	c.now = max(c.now, at)
+func (a *Assembler) Add(spans []*span.Span, path span.Path, at int64) {
+	a.now = max(a.now, at)
 	added := make([]*node, 0, len(spans))
 	var scored []*span.Step
 	for _, decoded := range spans {
 		s := newStep(decoded, path) // allocated one by one, because one waiting span must not keep the others in memory
 		if s.IsScore() {
-			if c.addScore(s) {
+			if a.addScore(s) {
 				scored = append(scored, &s.classified)
 			}
 			continue
 		}
 		if s.IsToolExecution() {
-			c.stateOf(s.Bot()).hasToolSpans = true
+			a.stateOf(s.Bot()).hasToolSpans = true
 		}
 		id := traceKey(s.ID())
-		t := c.traces[id]
+		t := a.traces[id]
 		if t == nil {
 			t = &traceTree{key: id}
-			c.traces[id] = t
+			a.traces[id] = t
 		}
-		n := c.insert(t, s)
+		n := a.insert(t, s)
 		if n == nil {
 			continue
 		}
@@ -73,19 +73,19 @@ func (c *Assembler) Add(spans []*span.Span, path span.Path, at int64) {
 			scored = append(scored, &s.classified)
 		}
 	}
-	c.scales.Decide(scored) // on arrival, because the spans of one request can be completed at different times
+	a.scales.Decide(scored) // on arrival, because the spans of one request can be completed at different times
 	// Most spans arrive together with their parent, so schedule them only after all are inserted.
 	for _, n := range added {
 		if n.parent == nil || n.parent.counted {
-			c.schedule(n)
+			a.schedule(n)
 		}
 	}
 }
 
 // Waiting returns the number of spans and ratings that are not counted yet.
-func (c *Assembler) Waiting() int {
-	n := c.votes.waiting()
-	for _, t := range c.traces {
+func (a *Assembler) Waiting() int {
+	n := a.votes.waiting()
+	for _, t := range a.traces {
 		n += t.waiting
 	}
 	return n
@@ -93,17 +93,17 @@ func (c *Assembler) Waiting() int {
 
 // NextDeadline returns the time at which [Assembler.Complete] must be called next, even if
 // nothing else arrives. It returns false if no spans, answers or user feedback are waiting.
-func (c *Assembler) NextDeadline() (at int64, ok bool) {
-	if c.OverLimit() {
-		return c.now, true
+func (a *Assembler) NextDeadline() (at int64, ok bool) {
+	if a.OverLimit() {
+		return a.now, true
 	}
-	at, ok = c.votes.deadline()
-	if len(c.deferred) > 0 && (!ok || c.deferred[0].due < at) {
-		at = c.deferred[0].due
+	at, ok = a.votes.deadline()
+	if len(a.deferred) > 0 && (!ok || a.deferred[0].due < at) {
+		at = a.deferred[0].due
 		ok = true
 	}
-	if len(c.deadlines) > 0 && (!ok || c.deadlines[0].due < at) {
-		return c.deadlines[0].due, true
+	if len(a.deadlines) > 0 && (!ok || a.deadlines[0].due < at) {
+		return a.deadlines[0].due, true
 	}
 	return at, ok
 }
@@ -112,54 +112,54 @@ func (c *Assembler) NextDeadline() (at int64, ok bool) {
 // given time, in Unix nanoseconds. Above the memory limit, it returns some spans early. The
 // function isHandoverTool reports whether calling a tool counts
 // as a handover request.
-func (c *Assembler) Complete(at int64, isHandoverTool func(tool string) bool) *Completed {
-	c.now = max(c.now, at)
-	w := &Completed{}
-	roots := c.dueRoots(c.now)
-	if len(roots) == 0 && c.OverLimit() {
-		roots = c.takeEarly(&w.Evicted)
-		w.Early = true
+func (a *Assembler) Complete(at int64, isHandoverTool func(tool string) bool) *Completed {
+	a.now = max(a.now, at)
+	out := &Completed{}
+	roots := a.dueRoots(a.now)
+	if len(roots) == 0 && a.OverLimit() {
+		roots = a.takeEarly(&out.Evicted)
+		out.Early = true
 	}
-	slices.SortFunc(roots, func(a, b *node) int { return cmp.Or(cmp.Compare(a.Start(), b.Start()), cmp.Compare(a.ID(), b.ID())) })
+	slices.SortFunc(roots, func(x, y *node) int { return cmp.Or(cmp.Compare(x.Start(), y.Start()), cmp.Compare(x.ID(), y.ID())) })
 	var done []*node
 	for _, root := range roots {
 		reconcileTree(root)
 		root.survey()
-		done = c.count(root, w, done)
+		done = a.count(root, out, done)
 	}
 	for _, n := range done {
-		if n.ranTools != nil && c.stateOf(n.Bot()).hasToolSpans {
+		if n.ranTools != nil && a.stateOf(n.Bot()).hasToolSpans {
 			n.ranTools = nil // the tools are counted from their own spans
 		}
 	}
-	c.findHandovers(done, w, isHandoverTool)
-	c.releaseAnswers(w)
-	for _, e := range w.Exchanges {
-		c.finalize(e)
-		c.summarize(e)
+	a.findHandovers(done, out, isHandoverTool)
+	a.releaseAnswers(out)
+	for _, e := range out.Exchanges {
+		a.finalize(e)
+		a.summarize(e)
 	}
 	findPurposes(done)
-	w.Votes = c.resolveVotes(w, roots)
-	c.decideLateScales(w.Votes)
+	out.Votes = a.resolveVotes(out, roots)
+	a.decideLateScales(out.Votes)
 	for _, n := range done {
-		c.release(n)
+		a.release(n)
 	}
-	c.expire()
-	c.evict(&w.Evicted)
-	return w
+	a.expire()
+	a.evict(&out.Evicted)
+	return out
 }
 
 // dueRoots removes the spans whose wait ends by the given time from the heap, and returns them.
-func (c *Assembler) dueRoots(end int64) (roots []*node) {
-	for len(c.deadlines) > 0 && c.deadlines[0].due <= end {
+func (a *Assembler) dueRoots(end int64) (roots []*node) {
+	for len(a.deadlines) > 0 && a.deadlines[0].due <= end {
 		// New spans can postpone the deadlines of all waiting spans in their trace. Updating a
 		// deadline only when it is reached keeps the total time linear in the number of spans.
-		n := c.deadlines[0]
+		n := a.deadlines[0]
 		if n.dueAt() > end {
-			c.reschedule(n)
+			a.reschedule(n)
 			continue
 		}
-		c.unschedule(n)
+		a.unschedule(n)
 		roots = append(roots, n)
 		if n.missing == nil || !n.missing.likelyTurn || n.isFinalRoot() {
 			continue
@@ -168,7 +168,7 @@ func (c *Assembler) dueRoots(end int64) (roots []*node) {
 		// user's next turn.
 		for _, sibling := range n.trace.spans.get(keyOf(n.Span.ParentID())).children {
 			if sibling.scheduled && !sibling.isFinalRoot() {
-				c.unschedule(sibling)
+				a.unschedule(sibling)
 				roots = append(roots, sibling)
 			}
 		}

@@ -11,7 +11,7 @@ const clockMargin = time.Minute
 //
 // The turns of one bot are shifted by the same amount, which preserves their order. Event IDs do
 // not change, so it is harmless if two receivers shift a turn differently.
-func (w *Completed) CorrectClocks(now time.Time, maxPast, maxFuture time.Duration) {
+func (c *Completed) CorrectClocks(now time.Time, maxPast, maxFuture time.Duration) {
 	earliest := now.Add(-maxPast + min(clockMargin, maxPast/2)).UnixNano()
 	latest := now.Add(maxFuture).UnixNano()
 	type group struct {
@@ -21,7 +21,7 @@ func (w *Completed) CorrectClocks(now time.Time, maxPast, maxFuture time.Duratio
 	var lastEnd smallMap[group, uint64]
 	var shifted []*Turn
 	groupOf := func(t *Turn) group { return group{t.conversation.bot, t.end > uint64(latest)} }
-	for _, e := range w.Exchanges {
+	for _, e := range c.Exchanges {
 		t := e.Turn
 		if e.lateAnswer || t.start == 0 {
 			continue

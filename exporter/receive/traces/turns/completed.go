@@ -21,26 +21,26 @@ type Completed struct {
 
 // Deduplicate finds the duplicates among the completed spans and the spans that d has seen, and gives the turns their segments.
 // Call it once, even if the events are already stored, because later spans depend on the result.
-func (w *Completed) Deduplicate(d *dedup.Deduplicator) {
-	classified := make([]*span.Step, len(w.Steps))
-	for i, s := range w.Steps {
+func (c *Completed) Deduplicate(d *dedup.Deduplicator) {
+	classified := make([]*span.Step, len(c.Steps))
+	for i, s := range c.Steps {
 		classified[i] = &s.classified
 	}
 	for i, merged := range d.Stream(classified) {
-		w.Steps[i].merged = merged
+		c.Steps[i].merged = merged
 	}
-	w.assignSegments()
+	c.assignSegments()
 }
 
 // assignSegments gives each turn without a segment the segment of its own span, or else that of the
 // first of its other spans that has one.
-func (w *Completed) assignSegments() {
-	for _, e := range w.Exchanges {
+func (c *Completed) assignSegments() {
+	for _, e := range c.Exchanges {
 		if !e.lateAnswer {
 			e.segment = cmp.Or(e.segment, e.Step.merged.NearestSegment())
 		}
 	}
-	for _, s := range w.Steps {
+	for _, s := range c.Steps {
 		if s.turn != nil {
 			s.turn.segment = cmp.Or(s.turn.segment, s.merged.NearestSegment())
 		}

@@ -46,35 +46,35 @@ func (n *node) dueAt() int64 {
 }
 
 // schedule adds a span to the heap of deadlines.
-func (c *Assembler) schedule(n *node) {
+func (a *Assembler) schedule(n *node) {
 	n.due = n.dueAt()
-	heap.Push(&c.deadlines, n)
-	c.setInGracePeriod(n, n.isFinalRoot())
+	heap.Push(&a.deadlines, n)
+	a.setInGracePeriod(n, n.isFinalRoot())
 }
 
 // reschedule updates the deadline of a span, if it has one. Call it when the deadline may have
 // moved earlier. A later deadline is noticed when the old deadline is reached.
-func (c *Assembler) reschedule(n *node) {
+func (a *Assembler) reschedule(n *node) {
 	if n.scheduled {
 		n.due = n.dueAt()
-		heap.Fix(&c.deadlines, int(n.heapIndex))
-		c.setInGracePeriod(n, n.isFinalRoot())
+		heap.Fix(&a.deadlines, int(n.heapIndex))
+		a.setInGracePeriod(n, n.isFinalRoot())
 	}
 }
 
-func (c *Assembler) unschedule(n *node) {
+func (a *Assembler) unschedule(n *node) {
 	if n.scheduled {
-		heap.Remove(&c.deadlines, int(n.heapIndex))
-		c.setInGracePeriod(n, false)
+		heap.Remove(&a.deadlines, int(n.heapIndex))
+		a.setInGracePeriod(n, false)
 	}
 }
 
-func (c *Assembler) setInGracePeriod(n *node, in bool) {
+func (a *Assembler) setInGracePeriod(n *node, in bool) {
 	switch {
 	case in && !n.inGracePeriod:
-		c.inGracePeriod++
+		a.inGracePeriod++
 	case !in && n.inGracePeriod:
-		c.inGracePeriod--
+		a.inGracePeriod--
 	}
 	n.inGracePeriod = in
 }

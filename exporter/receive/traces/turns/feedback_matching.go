@@ -45,31 +45,31 @@ func (p *pendingVotes) deadline() (at int64, ok bool) {
 func (v *Vote) timeout() int64 { return v.arrivedAt + int64(ParentTimeout) }
 
 // resolveVotes matches new and pending user feedback to the turns that it rates, and returns the
-// feedback that is ready to be counted. The roots are the spans that have just been counted into w.
+// feedback that is ready to be counted. The roots are the spans that have just been counted into out.
 //
 // Feedback can arrive before its turn, because SDKs export logs and scores sooner than spans. If the
 // turn does not arrive within ParentTimeout, the feedback is counted as a plain evaluation.
-func (c *Assembler) resolveVotes(w *Completed, roots []*node) (ready []Vote) {
-	p := &c.votes
-	hasResponse := c.indexResponses(w.Steps)
-	c.attachEvaluations(w.Steps)
-	added := slices.Concat(w.Votes, p.scores.takeDue(c.now))
+func (a *Assembler) resolveVotes(out *Completed, roots []*node) (ready []Vote) {
+	p := &a.votes
+	hasResponse := a.indexResponses(out.Steps)
+	a.attachEvaluations(out.Steps)
+	added := slices.Concat(out.Votes, p.scores.takeDue(a.now))
 	if hasResponse || len(p.awaited) > maxAwaitedKeys ||
 		slices.ContainsFunc(roots, func(n *node) bool { return p.awaited[n.trace.key] }) ||
-		slices.ContainsFunc(w.Exchanges, func(e *Exchange) bool { return p.awaited[keyOf(e.conversation.id)] }) {
+		slices.ContainsFunc(out.Exchanges, func(e *Exchange) bool { return p.awaited[keyOf(e.conversation.id)] }) {
 		added = append(p.list, added...)
 		p.list = nil
 		p.awaited = nil
 	}
 	for _, v := range added {
-		if c.matchVote(&v) {
+		if a.matchVote(&v) {
 			ready = append(ready, v)
 		} else {
 			p.postpone(v)
 		}
 	}
 	for len(p.list) > 0 {
-		if p.list[0].timeout() > c.now && len(p.list) <= maxPendingVotes {
+		if p.list[0].timeout() > a.now && len(p.list) <= maxPendingVotes {
 			break
 		}
 		if !p.list[0].Step.IsScoreDeletion() { // deleting a score that is not a known vote has no effect
@@ -82,14 +82,14 @@ func (c *Assembler) resolveVotes(w *Completed, roots []*node) (ready []Vote) {
 }
 
 // matchVote finds the turn of a vote, and reports whether it is known.
-func (c *Assembler) matchVote(v *Vote) bool {
+func (a *Assembler) matchVote(v *Vote) bool {
 	if v.Step.IsScore() {
-		return c.matchScore(v)
+		return a.matchScore(v)
 	}
 	// The response ID comes first, because a vote can be recorded during a later turn.
-	v.Turn = c.turnOfResponse(v.Step, v.Index)
+	v.Turn = a.turnOfResponse(v.Step, v.Index)
 	if v.Turn == nil {
-		v.Turn = c.ratedTurn(v.Step)
+		v.Turn = a.ratedTurn(v.Step)
 	}
 	return v.Turn != nil
 }
@@ -117,9 +117,9 @@ func (s *Step) ratedSpans() []string { return append(slices.Clip(s.Links()), s.P
 // ratedTurn returns the turn that a feedback span refers to through a link or its parent span. A
 // span without links falls back to the turn in which it was recorded. The result is nil if the turn
 // is unknown.
-func (c *Assembler) ratedTurn(s *Step) *Turn {
+func (a *Assembler) ratedTurn(s *Step) *Turn {
 	for _, id := range s.ratedSpans() {
-		t := c.traces[traceKey(id)]
+		t := a.traces[traceKey(id)]
 		if t == nil {
 			continue
 		}

@@ -11,51 +11,51 @@ type response struct{ bot, id key }
 
 // indexResponses records the turns of the responses in the given steps. It reports whether a pending
 // vote refers to any of them. An entry is removed together with the trace of its turn.
-func (c *Assembler) indexResponses(steps []*Step) (awaited bool) {
+func (a *Assembler) indexResponses(steps []*Step) (awaited bool) {
 	for _, s := range steps {
 		if s.turn == nil || s.OnlyEvaluates() {
 			continue
 		}
 		id := s.Text(span.ResponseID)
-		t := c.traces[s.turn.trace]
+		t := a.traces[s.turn.trace]
 		if id == "" || t == nil {
 			continue
 		}
 		r := response{keyOf(s.turn.conversation.bot), keyOf(id)}
-		if c.responses[r] != s.turn {
-			c.responses[r] = s.turn
+		if a.responses[r] != s.turn {
+			a.responses[r] = s.turn
 			t.responses = append(t.responses, r)
 			t.queue.put(t)
 		}
-		awaited = awaited || c.votes.awaited[r.id]
+		awaited = awaited || a.votes.awaited[r.id]
 	}
 	return awaited
 }
 
 // forgetResponses removes the responses of a dropped trace, unless a later turn has reused their IDs.
-func (c *Assembler) forgetResponses(t *traceTree) {
+func (a *Assembler) forgetResponses(t *traceTree) {
 	for _, r := range t.responses {
-		if of := c.responses[r]; of != nil && c.traces[of.trace] == nil {
-			delete(c.responses, r)
+		if of := a.responses[r]; of != nil && a.traces[of.trace] == nil {
+			delete(a.responses, r)
 		}
 	}
 }
 
 // turnOfResponse returns the turn whose response the step's evaluation with the given index names, or
 // nil. A service without turns of its own, such as a feedback API, can name a response of any bot.
-func (c *Assembler) turnOfResponse(s *Step, index int) (found *Turn) {
+func (a *Assembler) turnOfResponse(s *Step, index int) (found *Turn) {
 	named := s.Evaluations()[index].Response()
 	if named == "" {
 		return nil
 	}
 	id := keyOf(named)
-	state := c.bots.Peek(s.Bot())
+	state := a.bots.Peek(s.Bot())
 	hasTurns := state != nil && state.hasTurns
-	if own := c.responses[response{keyOf(s.Bot()), id}]; own != nil || hasTurns {
+	if own := a.responses[response{keyOf(s.Bot()), id}]; own != nil || hasTurns {
 		return own
 	}
-	for bot := range c.bots.All() {
-		if t := c.responses[response{keyOf(bot), id}]; t != nil {
+	for bot := range a.bots.All() {
+		if t := a.responses[response{keyOf(bot), id}]; t != nil {
 			if found != nil {
 				return nil // the ID is ambiguous
 			}
@@ -67,10 +67,10 @@ func (c *Assembler) turnOfResponse(s *Step, index int) (found *Turn) {
 
 // attachEvaluations assigns automatic evaluations to the turns whose responses they name, so that their
 // events get the turn's chat and channel. Unlike votes, they do not wait for the turn.
-func (c *Assembler) attachEvaluations(steps []*Step) {
+func (a *Assembler) attachEvaluations(steps []*Step) {
 	for _, s := range steps {
 		if s.turn == nil && s.OnlyEvaluates() && len(s.Evaluations()) > 0 && !s.Evaluations()[0].ByUser() {
-			s.turn = c.turnOfResponse(s, 0)
+			s.turn = a.turnOfResponse(s, 0)
 		}
 	}
 }

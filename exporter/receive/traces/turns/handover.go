@@ -81,11 +81,11 @@ const (
 	maxEarlyHandovers = 32
 )
 
-func (c *Assembler) stateOf(bot string) *botState {
-	state, ok := c.bots.Get(bot)
+func (a *Assembler) stateOf(bot string) *botState {
+	state, ok := a.bots.Get(bot)
 	if !ok {
 		state = &botState{}
-		c.bots.Put(strings.Clone(bot), state, maxBots)
+		a.bots.Put(strings.Clone(bot), state, maxBots)
 	}
 	return state
 }
@@ -97,14 +97,14 @@ type Handover struct {
 	At   uint64
 }
 
-// findHandovers adds the handover requests of the counted spans to w, at most one per turn. It
+// findHandovers adds the handover requests of the counted spans to out, at most one per turn. It
 // prefers the span of the tool to the model's request for the tool.
-func (c *Assembler) findHandovers(done []*node, w *Completed, isHandoverTool func(tool string) bool) {
+func (a *Assembler) findHandovers(done []*node, out *Completed, isHandoverTool func(tool string) bool) {
 	add := func(t *Turn, s *Step, at uint64) {
 		if !t.handoverRequested {
 			t.handoverRequested = true
-			c.stateOf(t.conversation.bot).lastHandover = t.start
-			w.Handovers = append(w.Handovers, Handover{t, s, at})
+			a.stateOf(t.conversation.bot).lastHandover = t.start
+			out.Handovers = append(out.Handovers, Handover{t, s, at})
 		}
 	}
 	var stray []*node
@@ -114,7 +114,7 @@ func (c *Assembler) findHandovers(done []*node, w *Completed, isHandoverTool fun
 		case n.turn != nil:
 			add(n.turn, n.Step, n.Start())
 		default:
-			state := c.stateOf(n.Bot())
+			state := a.stateOf(n.Bot())
 			state.earlyHandovers = slices.Delete(state.earlyHandovers, 0, max(0, len(state.earlyHandovers)+1-maxEarlyHandovers))
 			state.earlyHandovers = append(state.earlyHandovers, earlyHandover{n.trace.key, keyOf(n.chat.id), n.Start()})
 			stray = append(stray, n)
@@ -125,7 +125,7 @@ func (c *Assembler) findHandovers(done []*node, w *Completed, isHandoverTool fun
 		if n.turn == nil || isInnerSpan {
 			continue
 		}
-		state := c.stateOf(n.Bot())
+		state := a.stateOf(n.Bot())
 		if i := slices.IndexFunc(state.earlyHandovers, n.turnEncloses); i >= 0 {
 			add(n.turn, n.Step, state.earlyHandovers[i].at)
 			state.earlyHandovers = slices.Delete(state.earlyHandovers, i, i+1)
@@ -141,7 +141,7 @@ func (c *Assembler) findHandovers(done []*node, w *Completed, isHandoverTool fun
 		}
 	}
 	for _, n := range stray { // a turn at about that time may have counted the handover in another way
-		last := c.stateOf(n.Bot()).lastHandover
+		last := a.stateOf(n.Bot()).lastHandover
 		n.strayHandover = last == 0 || n.Start() >= last+uint64(toolTimeout)
 	}
 }

@@ -61,17 +61,17 @@ type Evictions struct {
 }
 
 // retain accounts for a span that starts to wait.
-func (c *Assembler) retain(n *node) {
+func (a *Assembler) retain(n *node) {
 	n.size = n.Size() + bytesPerWaitingSpan
-	c.waitingBytes += n.size
+	a.waitingBytes += n.size
 	n.trace.waiting++
-	c.open.put(n.trace)
+	a.open.put(n.trace)
 }
 
 // release frees the contents of a counted span. Only its key, turn and request are remembered.
-func (c *Assembler) release(n *node) {
+func (a *Assembler) release(n *node) {
 	t := n.trace
-	c.waitingBytes -= n.size
+	a.waitingBytes -= n.size
 	if n.missing != nil { // the node stays as a child of a placeholder
 		t.keptNodes += 2
 	} else if n.shared == n {
@@ -86,34 +86,34 @@ func (c *Assembler) release(n *node) {
 	t.spans.put(n.key, n.shared)
 	t.waiting--
 	if t.waiting > 0 {
-		c.open.put(t)
+		a.open.put(t)
 		return
 	}
-	t.countedAt = c.now
+	t.countedAt = a.now
 	t.spans.shrink()
 	if len(t.turns) == 0 {
-		c.withoutTurns.put(t)
+		a.withoutTurns.put(t)
 	} else {
-		c.recent.put(t)
+		a.recent.put(t)
 	}
 }
 
 // expire frees the memory of old traces. After LateSpanWindow, a trace keeps only its turns. After
 // VoteWindow, it is dropped.
-func (c *Assembler) expire() {
+func (a *Assembler) expire() {
 	expired := func(q *traceQueue, window time.Duration) bool {
-		return q.Len() > 0 && q.oldest().countedAt+int64(window) <= c.now
+		return q.Len() > 0 && q.oldest().countedAt+int64(window) <= a.now
 	}
-	for expired(&c.withoutTurns, LateSpanWindow) {
-		c.drop(c.withoutTurns.oldest())
+	for expired(&a.withoutTurns, LateSpanWindow) {
+		a.drop(a.withoutTurns.oldest())
 	}
-	for expired(&c.recent, LateSpanWindow) {
-		t := c.recent.oldest()
+	for expired(&a.recent, LateSpanWindow) {
+		t := a.recent.oldest()
 		t.forgetInnerSpans()
-		c.finished.put(t)
+		a.finished.put(t)
 	}
-	for expired(&c.finished, VoteWindow) {
-		c.drop(c.finished.oldest())
+	for expired(&a.finished, VoteWindow) {
+		a.drop(a.finished.oldest())
 	}
 }
 
@@ -122,49 +122,49 @@ func (r *retention) tracesExceedLimit() bool {
 }
 
 // evict drops counted traces until the limits are met, starting with the least useful traces.
-func (c *Assembler) evict(count *Evictions) {
-	for c.withoutTurns.Len() > 0 && (c.withoutTurns.size > c.Limits.WithoutTurns || c.tracesExceedLimit()) {
-		c.drop(c.withoutTurns.oldest())
+func (a *Assembler) evict(count *Evictions) {
+	for a.withoutTurns.Len() > 0 && (a.withoutTurns.size > a.Limits.WithoutTurns || a.tracesExceedLimit()) {
+		a.drop(a.withoutTurns.oldest())
 		count.WithoutTurns++
 	}
-	for c.finished.Len() > 0 && c.tracesExceedLimit() {
-		c.drop(c.finished.oldest())
+	for a.finished.Len() > 0 && a.tracesExceedLimit() {
+		a.drop(a.finished.oldest())
 		count.Finished++
 	}
-	for c.recent.Len() > 0 && c.tracesExceedLimit() {
-		c.drop(c.recent.oldest())
+	for a.recent.Len() > 0 && a.tracesExceedLimit() {
+		a.drop(a.recent.oldest())
 		count.Recent++
 	}
 }
 
 // OverLimit reports whether the open traces exceed a memory limit, so that [Assembler.Complete]
 // counts some of their spans early.
-func (c *Assembler) OverLimit() bool {
-	return c.inGracePeriod > c.Limits.InGracePeriod || c.waitingBytes > c.Limits.Waiting || c.open.size > c.Limits.Traces
+func (a *Assembler) OverLimit() bool {
+	return a.inGracePeriod > a.Limits.InGracePeriod || a.waitingBytes > a.Limits.Waiting || a.open.size > a.Limits.Traces
 }
 
 // IsEmpty reports whether no trace, turn or vote is left, and no memory is accounted for.
-func (c *Assembler) IsEmpty() bool {
-	for _, q := range []*traceQueue{&c.open, &c.withoutTurns, &c.recent, &c.finished} {
+func (a *Assembler) IsEmpty() bool {
+	for _, q := range []*traceQueue{&a.open, &a.withoutTurns, &a.recent, &a.finished} {
 		if q.Len() != 0 || q.size != 0 {
 			return false
 		}
 	}
-	retained := len(c.traces) + len(c.recentTurns) + len(c.responses)
-	waiting := len(c.deadlines) + len(c.deferred) + c.votes.waiting()
-	return retained+waiting == 0 && c.waitingBytes == 0 && c.inGracePeriod == 0
+	retained := len(a.traces) + len(a.recentTurns) + len(a.responses)
+	waiting := len(a.deadlines) + len(a.deferred) + a.votes.waiting()
+	return retained+waiting == 0 && a.waitingBytes == 0 && a.inGracePeriod == 0
 }
 
 // takeEarly ends the wait of some spans to free memory, and returns the topmost of them. It first
 // shortens the grace period of complete turns, which is almost harmless and does not count as an
 // eviction. Otherwise, it takes all spans of the trace that has been open the longest.
-func (c *Assembler) takeEarly(count *Evictions) (roots []*node) {
-	if next := c.deadlines[0].due; c.inGracePeriod > c.Limits.InGracePeriod || next <= c.now+int64(GracePeriod-minGracePeriod) {
-		return c.dueRoots(next)
+func (a *Assembler) takeEarly(count *Evictions) (roots []*node) {
+	if next := a.deadlines[0].due; a.inGracePeriod > a.Limits.InGracePeriod || next <= a.now+int64(GracePeriod-minGracePeriod) {
+		return a.dueRoots(next)
 	}
-	for _, e := range c.open.oldest().spans.entries {
+	for _, e := range a.open.oldest().spans.entries {
 		if n := e.value; n.scheduled {
-			c.unschedule(n)
+			a.unschedule(n)
 			roots = append(roots, n)
 		}
 	}
@@ -174,15 +174,15 @@ func (c *Assembler) takeEarly(count *Evictions) (roots []*node) {
 	return roots
 }
 
-func (c *Assembler) drop(t *traceTree) {
+func (a *Assembler) drop(t *traceTree) {
 	t.queue.remove(t)
-	delete(c.traces, t.key)
-	c.forgetResponses(t)
+	delete(a.traces, t.key)
+	a.forgetResponses(t)
 	for _, dropped := range t.turns {
 		of := dropped.conversation
-		c.recentTurns[of] = slices.DeleteFunc(c.recentTurns[of], func(o *Turn) bool { return o == dropped })
-		if len(c.recentTurns[of]) == 0 {
-			delete(c.recentTurns, of)
+		a.recentTurns[of] = slices.DeleteFunc(a.recentTurns[of], func(o *Turn) bool { return o == dropped })
+		if len(a.recentTurns[of]) == 0 {
+			delete(a.recentTurns, of)
 		}
 	}
 }

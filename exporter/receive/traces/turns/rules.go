@@ -47,12 +47,12 @@ const (
 // whether a new span belongs to one of them.
 const maxRecentTurns = 8
 
-// count assigns the span n and its descendants to conversation turns, and adds them to the result
-// w. It returns the "done" slice with the visited spans appended.
-func (c *Assembler) count(n *node, w *Completed, done []*node) []*node {
+// count assigns the span n and its descendants to conversation turns, and adds them to
+// out. It returns the "done" slice with the visited spans appended.
+func (a *Assembler) count(n *node, out *Completed, done []*node) []*node {
 	n.counted = true
 	n.request = n.enclosingRequest()
-	n.turn = c.turnOf(n, w)
+	n.turn = a.turnOf(n, out)
 	if n.turn != nil {
 		before := n.turn.progress
 		n.turn.observe(n)
@@ -70,25 +70,25 @@ func (c *Assembler) count(n *node, w *Completed, done []*node) []*node {
 	}
 	for _, child := range n.children {
 		if !child.counted {
-			done = c.count(child, w, done)
+			done = a.count(child, out, done)
 		} else if child.awaitsParent() {
-			child.turn.resume(n.Step, w)
+			child.turn.resume(n.Step, out)
 		}
 		n.firstTurn = cmp.Or(n.firstTurn, child.firstTurn)
 	}
-	w.Steps = append(w.Steps, n.Step)
+	out.Steps = append(out.Steps, n.Step)
 	for i := range n.Evaluations() {
 		if n.Evaluations()[i].ByUser() {
-			w.Votes = append(w.Votes, Vote{Step: n.Step, Index: i, arrivedAt: c.now})
+			out.Votes = append(out.Votes, Vote{Step: n.Step, Index: i, arrivedAt: a.now})
 		}
 	}
 	return append(done, n)
 }
 
 // turnOf returns the turn that the span n belongs to, or nil. It starts a new turn if necessary.
-func (c *Assembler) turnOf(n *node, w *Completed) *Turn {
+func (a *Assembler) turnOf(n *node, out *Completed) *Turn {
 	if n.trace.voice {
-		return c.voiceTurnOf(n, w)
+		return a.voiceTurnOf(n, out)
 	}
 	if t := n.enclosingTurn(); t != nil {
 		return t
@@ -99,12 +99,12 @@ func (c *Assembler) turnOf(n *node, w *Completed) *Turn {
 	n.adoptConversation()
 	n.adoptRequestIDs()
 	if !n.canStartTurn() || n.hasIncidentalID() {
-		return c.turnBeside(n)
+		return a.turnBeside(n)
 	}
 	of := conversation{n.Bot(), n.chat.id}
-	t := c.addToExistingTurn(n, of, w)
+	t := a.addToExistingTurn(n, of, out)
 	if t == nil {
-		return c.startTurn(n, of, w)
+		return a.startTurn(n, of, out)
 	}
 	n.request.remember(t)
 	n.trace.remember(t)
@@ -113,18 +113,18 @@ func (c *Assembler) turnOf(n *node, w *Completed) *Turn {
 
 // addToExistingTurn adds the span n to a turn of its conversation. It returns that turn, or nil if
 // the span belongs to none.
-func (c *Assembler) addToExistingTurn(n *node, of conversation, w *Completed) *Turn {
-	if t := c.sameTurn(n, of); t != nil {
-		t.join(n, w)
+func (a *Assembler) addToExistingTurn(n *node, of conversation, out *Completed) *Turn {
+	if t := a.sameTurn(n, of); t != nil {
+		t.join(n, out)
 		return t
 	}
-	for _, t := range slices.Backward(c.recentTurns[of]) {
+	for _, t := range slices.Backward(a.recentTurns[of]) {
 		switch {
 		case t.isContinuedBy(n):
-			t.proceed(n, w)
+			t.proceed(n, out)
 			return t
 		case t.isAccompaniedBy(n):
-			t.accompany(n, w)
+			t.accompany(n, out)
 			return t
 		}
 	}
@@ -248,13 +248,13 @@ func (n *node) hasIncidentalID() bool {
 // turnBeside returns the turn of a tool call or LLM call that no turn's span encloses, or nil. A
 // call with a conversation ID looks among the turns of that conversation, and any other call among
 // the turns of its trace. It belongs to the turn that requested it or that was running at the time.
-func (c *Assembler) turnBeside(n *node) (found *Turn) {
+func (a *Assembler) turnBeside(n *node) (found *Turn) {
 	if n.Kind() != event.ToolCalled && n.Kind() != event.LLMCalled {
 		return nil
 	}
 	candidates := n.trace.latestTurns()
-	if id := n.chat.id; id != "" && c.recentTurns[conversation{n.Bot(), id}] != nil {
-		candidates = c.recentTurns[conversation{n.Bot(), id}]
+	if id := n.chat.id; id != "" && a.recentTurns[conversation{n.Bot(), id}] != nil {
+		candidates = a.recentTurns[conversation{n.Bot(), id}]
 	}
 	best := unrelated
 	for _, t := range candidates {
@@ -268,7 +268,7 @@ func (c *Assembler) turnBeside(n *node) (found *Turn) {
 
 // sameTurn returns an existing turn that the span n is certainly a part of, or nil: a turn among
 // its descendants, in the same HTTP request, or reported by another instrumentation at the same time.
-func (c *Assembler) sameTurn(n *node, of conversation) *Turn {
+func (a *Assembler) sameTurn(n *node, of conversation) *Turn {
 	known := n.findTurn(of)
 	if known == nil && n.request != nil {
 		known = n.request.turns.get(of)
@@ -276,7 +276,7 @@ func (c *Assembler) sameTurn(n *node, of conversation) *Turn {
 	if known != nil {
 		return known
 	}
-	for _, twin := range c.recentTurns[of] {
+	for _, twin := range a.recentTurns[of] {
 		if twin.origin.Value().scope != n.Scope() && twin.start < n.End() && n.Start() < twin.end && twin.bareCall == n.IsChatCall() {
 			return twin
 		}
@@ -356,16 +356,16 @@ func (t *Turn) precedesMessageIn(n *node) bool {
 
 // startTurn starts a turn with the span n. The earlier turns of the conversation are then over,
 // because the user has written again.
-func (c *Assembler) startTurn(n *node, of conversation, w *Completed) *Turn {
+func (a *Assembler) startTurn(n *node, of conversation, out *Completed) *Turn {
 	created := newTurn(n, of)
 	for _, earlier := range n.trace.latestTurns() {
 		if earlier.awaitsParent && earlier.missingParent == created.missingParent {
-			earlier.resume(n.Step, w)
+			earlier.resume(n.Step, out)
 		}
 	}
 	of = created.conversation // has its own copies of the strings
-	c.stateOf(of.bot).hasTurns = true
-	recent := c.recentTurns[of]
+	a.stateOf(of.bot).hasTurns = true
+	recent := a.recentTurns[of]
 	for _, earlier := range recent {
 		if earlier.start > created.start {
 			continue
@@ -373,13 +373,13 @@ func (c *Assembler) startTurn(n *node, of conversation, w *Completed) *Turn {
 		earlier.superseded = true
 		created.priorHistory = earlier.history
 		if earlier.awaitsToolUntil != 0 {
-			earlier.resume(n.Step, w)
+			earlier.resume(n.Step, out)
 		}
 	}
 	n.request.remember(created)
 	n.trace.remember(created)
-	w.Exchanges = append(w.Exchanges, created.exchange)
-	c.recentTurns[of] = append(slices.Delete(recent, 0, max(0, len(recent)+1-maxRecentTurns)), created)
+	out.Exchanges = append(out.Exchanges, created.exchange)
+	a.recentTurns[of] = append(slices.Delete(recent, 0, max(0, len(recent)+1-maxRecentTurns)), created)
 	return created
 }
 

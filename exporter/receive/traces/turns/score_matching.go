@@ -30,7 +30,7 @@ type scoreState struct {
 
 // addScore queues a score or the deletion of a score. It reports whether the score's bot is already
 // known, without which its scale cannot be decided.
-func (c *Assembler) addScore(s *Step) (hasBot bool) {
+func (a *Assembler) addScore(s *Step) (hasBot bool) {
 	if len(s.Evaluations()) == 0 { // a failed evaluation that was sent over OTLP with the scope of a score
 		return false
 	}
@@ -40,31 +40,31 @@ func (c *Assembler) addScore(s *Step) (hasBot bool) {
 	if s.IsSessionScore() {
 		// Several bots can use the same session ID, and the scored turn may not have been counted yet.
 		// The bot is therefore known only when the score is matched.
-		c.votes.scores.add(Vote{Step: s, arrivedAt: c.now, needsScale: true})
+		a.votes.scores.add(Vote{Step: s, arrivedAt: a.now, needsScale: true})
 		return false
 	}
-	if t := c.scoredTurn(s); t != nil {
+	if t := a.scoredTurn(s); t != nil {
 		s.classified = s.WithBot(t.conversation.bot)
 	}
 	hasBot = s.Bot() != ""
-	c.votes.scores.add(Vote{Step: s, arrivedAt: c.now, needsScale: !hasBot})
+	a.votes.scores.add(Vote{Step: s, arrivedAt: a.now, needsScale: !hasBot})
 	return hasBot
 }
 
 // decideLateScales decides the scales of the completed scores whose bot was unknown when they arrived.
-func (c *Assembler) decideLateScales(votes []Vote) {
+func (a *Assembler) decideLateScales(votes []Vote) {
 	var late []*span.Step
 	for _, v := range votes {
 		if v.needsScale {
 			late = append(late, &v.Step.classified)
 		}
 	}
-	c.scales.Decide(late)
+	a.scales.Decide(late)
 }
 
 // Scores returns the completed Langfuse scores that have a bot.
-func (w *Completed) Scores() (steps []*Step) {
-	for _, v := range w.Votes {
+func (c *Completed) Scores() (steps []*Step) {
+	for _, v := range c.Votes {
 		if s := v.Step; s.IsScore() && !s.IsScoreDeletion() && s.Bot() != "" {
 			steps = append(steps, s)
 		}
@@ -113,18 +113,18 @@ func (p *scoreState) takeDue(now int64) (due []Vote) {
 
 // matchScore finds the turn of a score or deletion, and prepares v for translation. It
 // reports whether the turn is known.
-func (c *Assembler) matchScore(v *Vote) bool {
+func (a *Assembler) matchScore(v *Vote) bool {
 	s := v.Step
 	e := &s.Evaluations()[0]
 	id := traceKey(s.ID())
 	if s.IsScoreDeletion() {
-		given, ok := c.votes.scores.withdrawable.Get(id)
+		given, ok := a.votes.scores.withdrawable.Get(id)
 		if !ok || given.scoreNumber > v.scoreNumber {
 			return false
 		}
 		v.Turn = given.Turn
 	} else {
-		v.Turn = c.scoredTurn(s)
+		v.Turn = a.scoredTurn(s)
 	}
 	if v.Turn == nil {
 		return false
@@ -140,21 +140,21 @@ func (c *Assembler) matchScore(v *Vote) bool {
 	// no timestamp, the exporter still counts the vote once, because repeating a rating has no effect.
 	s.classified = s.WithTimeInID()
 	if thumbs, _, _ := e.Rating(); thumbs == event.Positive || thumbs == event.Negative {
-		c.votes.scores.withdrawable.Put(id, Vote{Turn: v.Turn, scoreNumber: v.scoreNumber}, maxWithdrawableVotes)
+		a.votes.scores.withdrawable.Put(id, Vote{Turn: v.Turn, scoreNumber: v.scoreNumber}, maxWithdrawableVotes)
 	}
 	return true
 }
 
 // scoredTurn returns the turn that a score refers to, or nil. A score for a whole trace or session
 // refers to the last turn that started before the score was given.
-func (c *Assembler) scoredTurn(s *Step) *Turn {
+func (a *Assembler) scoredTurn(s *Step) *Turn {
 	if len(s.Links()) == 0 {
-		return lastTurnBefore(s.End(), c.sessionTurns(s))
+		return lastTurnBefore(s.End(), a.sessionTurns(s))
 	}
 	if !s.IsTraceScore() {
-		return c.ratedTurn(s)
+		return a.ratedTurn(s)
 	}
-	t := c.traces[traceKey(s.Links()[0])]
+	t := a.traces[traceKey(s.Links()[0])]
 	if t == nil {
 		return nil
 	}
@@ -163,13 +163,13 @@ func (c *Assembler) scoredTurn(s *Step) *Turn {
 
 // sessionTurns returns the recent turns of the session that a score names. If the score's bot has no
 // such session, the result has the turns of all bots that do.
-func (c *Assembler) sessionTurns(s *Step) (turns []*Turn) {
+func (a *Assembler) sessionTurns(s *Step) (turns []*Turn) {
 	id := s.ScoredSession()
-	if own := c.recentTurns[conversation{s.Bot(), id}]; own != nil {
+	if own := a.recentTurns[conversation{s.Bot(), id}]; own != nil {
 		return own
 	}
-	for bot := range c.bots.All() {
-		turns = append(turns, c.recentTurns[conversation{bot, id}]...)
+	for bot := range a.bots.All() {
+		turns = append(turns, a.recentTurns[conversation{bot, id}]...)
 	}
 	return turns
 }

@@ -29,16 +29,16 @@ type Summary struct {
 }
 
 // Turns returns a summary of each turn that has started or resumed.
-func (w *Completed) Turns() []Summary {
-	summaries := make([]Summary, len(w.Exchanges))
-	for i, e := range w.Exchanges {
+func (c *Completed) Turns() []Summary {
+	summaries := make([]Summary, len(c.Exchanges))
+	for i, e := range c.Exchanges {
 		summaries[i] = e.summary
 	}
 	return summaries
 }
 
 // summarize completes the summary of a finalized turn.
-func (c *Assembler) summarize(e *Exchange) {
+func (a *Assembler) summarize(e *Exchange) {
 	s := &e.summary
 	s.Service = e.conversation.bot
 	s.Trace, _, _ = strings.Cut(e.id, "/")
@@ -52,7 +52,7 @@ func (c *Assembler) summarize(e *Exchange) {
 	s.HasOtherWork = e.totals.hasOtherWork
 	s.ExtraTools = e.totals.tools > e.totals.requests
 	s.ToolRequests = int(e.totals.requests)
-	s.UncountedRequests = e.totals.uncountedRequests(c.stateOf(s.Service).hasToolSpans)
+	s.UncountedRequests = e.totals.uncountedRequests(a.stateOf(s.Service).hasToolSpans)
 }
 
 // totals counts the work in a turn.

@@ -114,24 +114,24 @@ type deferredAnswer struct {
 func (d deferredAnswer) isCurrent() bool { return d.turn.awaitsToolUntil == d.due }
 
 // deferAnswer makes the answer of a turn wait for the end of its tool loop.
-func (c *Assembler) deferAnswer(e *Exchange) {
+func (a *Assembler) deferAnswer(e *Exchange) {
 	e.Answered = false
-	e.awaitsToolUntil = c.now + int64(toolTimeout)
-	c.deferred = append(c.deferred, deferredAnswer{e.Turn, &Step{classified: e.Step.Stub(), turn: e.Turn}, e.awaitsToolUntil})
+	e.awaitsToolUntil = a.now + int64(toolTimeout)
+	a.deferred = append(a.deferred, deferredAnswer{e.Turn, &Step{classified: e.Step.Stub(), turn: e.Turn}, e.awaitsToolUntil})
 }
 
-// releaseAnswers adds the deferred answers whose wait has ended to w.
-func (c *Assembler) releaseAnswers(w *Completed) {
-	for len(c.deferred) > 0 {
-		d := c.deferred[0]
-		keepsWaiting := d.isCurrent() && d.due > c.now && len(c.deferred) <= maxDeferredAnswers
+// releaseAnswers adds the deferred answers whose wait has ended to out.
+func (a *Assembler) releaseAnswers(out *Completed) {
+	for len(a.deferred) > 0 {
+		d := a.deferred[0]
+		keepsWaiting := d.isCurrent() && d.due > a.now && len(a.deferred) <= maxDeferredAnswers
 		if keepsWaiting {
 			return
 		}
 		if d.isCurrent() {
-			d.turn.resume(d.step, w)
+			d.turn.resume(d.step, out)
 		}
-		c.deferred[0] = deferredAnswer{}
-		c.deferred = c.deferred[1:]
+		a.deferred[0] = deferredAnswer{}
+		a.deferred = a.deferred[1:]
 	}
 }

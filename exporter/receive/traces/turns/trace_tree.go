@@ -110,7 +110,7 @@ func (n *node) hasWaitingParent() bool { return n.parent != nil && n.parent.Step
 
 // insert adds a span to a trace and returns its node. It returns nil if the trace already has a
 // span with the same ID.
-func (c *Assembler) insert(t *traceTree, s *Step) *node {
+func (a *Assembler) insert(t *traceTree, s *Step) *node {
 	id := keyOf(s.ID())
 	if s.ID() == "" { // keep spans without an ID apart, so that each is rejected
 		id = key(len(t.spans.entries))
@@ -124,17 +124,17 @@ func (c *Assembler) insert(t *traceTree, s *Step) *node {
 		return nil
 	}
 	n.Step = s
-	n.arrivedAt = c.now
+	n.arrivedAt = a.now
 	n.missing = nil
-	t.lastSpanAt = c.now
-	n.firstArrivalAt = c.now
+	t.lastSpanAt = a.now
+	n.firstArrivalAt = a.now
 	n.turnStep = n.Kind() == event.LLMCalled && !t.voice && n.canStartTurn()
 	for _, child := range n.children {
 		if !child.counted {
 			child.parent = n
 			child.ancestor = n
 			child.missing = nil
-			c.unschedule(child)
+			a.unschedule(child)
 			n.firstArrivalAt = min(n.firstArrivalAt, child.firstArrivalAt)
 			if child.turnStep && !n.IsAgent() {
 				n.turnStep = true
@@ -142,15 +142,15 @@ func (c *Assembler) insert(t *traceTree, s *Step) *node {
 		}
 	}
 	if s.ParentID() != "" {
-		c.attach(n)
+		a.attach(n)
 	}
-	c.describeTrace(t, s)
-	c.retain(n)
+	a.describeTrace(t, s)
+	a.retain(n)
 	return n
 }
 
 // attach connects a new node to its parent, or to a placeholder if the parent has not arrived.
-func (c *Assembler) attach(n *node) {
+func (a *Assembler) attach(n *node) {
 	id := keyOf(n.Span.ParentID())
 	parent := n.trace.spans.get(id)
 	if parent == nil {
@@ -168,7 +168,7 @@ func (c *Assembler) attach(n *node) {
 		if !n.missing.longLived && (n.IsSocketMessage() || n.missing.servesSeveralUsers(n)) {
 			n.missing.longLived = true
 			for _, sibling := range parent.children {
-				c.reschedule(sibling)
+				a.reschedule(sibling)
 			}
 		}
 	case parent.root() != n: // malformed traces can contain cycles
@@ -179,7 +179,7 @@ func (c *Assembler) attach(n *node) {
 }
 
 // describeTrace records the properties of a new span that apply to its whole trace.
-func (c *Assembler) describeTrace(t *traceTree, s *Step) {
+func (a *Assembler) describeTrace(t *traceTree, s *Step) {
 	hadVoiceTurns := t.voice && t.conversation != ""
 	t.voice = t.voice || s.IsVoiceAgent()
 	if t.conversation == "" {
@@ -190,7 +190,7 @@ func (c *Assembler) describeTrace(t *traceTree, s *Step) {
 	}
 	if t.voice && t.conversation != "" && !hadVoiceTurns { // voice turns no longer wait for their parent
 		for _, e := range t.spans.entries {
-			c.reschedule(e.value)
+			a.reschedule(e.value)
 		}
 	}
 }

@@ -89,9 +89,9 @@ func newTurn(n *node, of conversation) *Turn {
 
 // join adds an outermost span to the turn and extends the turn's time range. It has no effect after
 // the turn has been answered, or on a voice turn.
-func (t *Turn) join(n *node, w *Completed) {
+func (t *Turn) join(n *node, out *Completed) {
 	if t.awaitsParent || t.awaitsToolUntil != 0 {
-		t.resume(n.Step, w)
+		t.resume(n.Step, out)
 	}
 	if e := t.include(n); e != nil {
 		t.end = max(t.end, n.End())
@@ -102,16 +102,16 @@ func (t *Turn) join(n *node, w *Completed) {
 }
 
 // proceed adds the next step of a tool loop, or a retry, to the turn.
-func (t *Turn) proceed(n *node, w *Completed) {
+func (t *Turn) proceed(n *node, out *Completed) {
 	if t.exchange == nil && !t.hasAnswer && !t.voice {
-		t.resume(n.Step, w)
+		t.resume(n.Step, out)
 	}
-	t.join(n, w)
+	t.join(n, out)
 }
 
 // accompany adds other work to the turn. The work affects the answer only if it is more likely to
 // have produced the reply than the turn's spans so far.
-func (t *Turn) accompany(n *node, w *Completed) {
+func (t *Turn) accompany(n *node, out *Completed) {
 	rank := n.replyRank()
 	endsBeforeMessage := n.End() < t.start && (t.exchange == nil || t.exchange.lateAnswer)
 	if t.voice || endsBeforeMessage || slices.Compare(rank[:], t.rank[:]) <= 0 {
@@ -122,7 +122,7 @@ func (t *Turn) accompany(n *node, w *Completed) {
 	t.rank = rank
 	t.signature = n.signature()
 	t.bareCall = n.IsChatCall()
-	t.proceed(n, w)
+	t.proceed(n, out)
 	if t.exchange != nil {
 		t.exchange.reply = n
 		t.end = n.End()
@@ -150,11 +150,11 @@ func (t *Turn) include(n *node) *Exchange {
 
 // resume prepares the answer of a turn that was counted while it was still running, and attributes
 // it to the step s.
-func (t *Turn) resume(s *Step, w *Completed) {
+func (t *Turn) resume(s *Step, out *Completed) {
 	t.awaitsParent = false
 	t.awaitsToolUntil = 0
 	t.exchange = &Exchange{Turn: t, Step: s, lateAnswer: true}
-	w.Exchanges = append(w.Exchanges, t.exchange)
+	out.Exchanges = append(out.Exchanges, t.exchange)
 }
 
 // awaitsParent reports whether the span belongs to a turn that is still running.
@@ -168,7 +168,7 @@ func (e *Exchange) observeCall(n *node) {
 }
 
 // finalize derives the user, language, agent, outcome and message times from the turn's spans.
-func (c *Assembler) finalize(e *Exchange) {
+func (a *Assembler) finalize(e *Exchange) {
 	defer func() {
 		e.hasAnswer = e.hasAnswer || e.Answered
 		e.Turn.exchange = nil
@@ -203,7 +203,7 @@ func (c *Assembler) finalize(e *Exchange) {
 		e.Answered = false
 		e.awaitsParent = true
 	case e.awaitsTool():
-		c.deferAnswer(e)
+		a.deferAnswer(e)
 	}
 }
 

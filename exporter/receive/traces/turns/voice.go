@@ -11,12 +11,12 @@ import (
 // This file finds the turns of voice agents, whose frameworks have spans for them.
 
 // voiceTurnOf returns the turn of a span in the trace of a voice agent, or nil.
-func (c *Assembler) voiceTurnOf(n *node, w *Completed) *Turn {
+func (a *Assembler) voiceTurnOf(n *node, out *Completed) *Turn {
 	if n.parent == nil || n.parent.turn == nil {
 		if !n.IsVoiceTurn() || n.trace.conversation == "" {
 			return nil
 		}
-		t := c.startTurn(n, conversation{n.Bot(), cmp.Or(n.chat.id, n.trace.conversation)}, w)
+		t := a.startTurn(n, conversation{n.Bot(), cmp.Or(n.chat.id, n.trace.conversation)}, out)
 		t.exchange.followsSpeech = n.trace.userSpokeLast
 		n.trace.userSpokeLast = n.IsUserTurn()
 		return t
@@ -26,7 +26,7 @@ func (c *Assembler) voiceTurnOf(n *node, w *Completed) *Turn {
 	// Pipecat starts a turn span only when the user speaks after a spoken reply. One span therefore
 	// covers all typed messages, and also a failed turn together with the next turn.
 	if first.exchange != nil && n.parent.Step != nil && n.parent.VoiceTurnNumber() != "" && current.precedesVoiceMessage(n) {
-		current = c.startTurn(n, first.conversation, w)
+		current = a.startTurn(n, first.conversation, out)
 		first.lastSplit = current
 	}
 	return current

@@ -19,7 +19,7 @@ const (
 
 // Waits returns, by service, the spans that are waiting for a parent span at the given time in Unix nanoseconds. It leaves out spans that
 // would not produce any event. If very many spans wait, it examines only some of them.
-func (c *Assembler) Waits(now int64) map[string]Wait {
+func (a *Assembler) Waits(now int64) map[string]Wait {
 	type source struct {
 		conversation
 		scope string // two instrumentations may report one turn in two traces
@@ -28,7 +28,7 @@ func (c *Assembler) Waits(now int64) map[string]Wait {
 	seen := map[*traceTree]bool{}
 	sources := map[source]bool{}
 	budget := maxWaitSearch
-	for _, n := range c.deadlines {
+	for _, n := range a.deadlines {
 		budget--
 		if budget < 0 {
 			break
