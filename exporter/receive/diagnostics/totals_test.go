@@ -46,11 +46,7 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 	noID := request("", call)
 	fixedChats := chatting(times(14, goodTurn))
 	fixedTools := chatting(times(2, toolTurn))
-	for name, c := range map[string]struct {
-		mistake trial
-		want    string
-		fix     trial
-	}{
+	for name, c := range map[string]warningCase{
 		"first messages without an ID":  {chatting(times(3, noID, goodTurn, goodTurn)), fmt.Sprintf(outside, "3 of 9"), fixedChats},
 		"all first messages at once":    {chatting(times(5, noID), times(9, goodTurn)), fmt.Sprintf(outside, "5 of 14"), fixedChats},
 		"agent runs without an ID":      {chatting(times(2, goodTurn, agent(call))), fmt.Sprintf(outside, "2 of 4"), fixedChats},
@@ -80,17 +76,7 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 		"two services": {twoServices("service.name=agent", 0, call), "another service.*same bot.id and bot.chats=true",
 			twoServices("service.name=agent bot.id=shop bot.chats=true", 0, call)},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := newSimulation(t)
-			c.mistake(s)
-			s.wait(warningDeadline)
-			require.Len(t, s.warnings(), 1)
-			require.Regexp(t, c.want, s.warnings()[0])
-
-			c.fix(s)
-			s.wait(warningDeadline)
-			require.Empty(t, s.warnings())
-		})
+		t.Run(name, func(t *testing.T) { c.run(t) })
 	}
 }
 
@@ -132,13 +118,7 @@ func TestHarmlessGapsCauseNoWarning(t *testing.T) {
 			twoServices(shopChats, 10*time.Second, call)(s)
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := newSimulation(t)
-			run(s)
-			s.wait(2 * time.Minute)
-			require.Empty(t, s.log.String())
-			require.NotEmpty(t, s.published)
-		})
+		t.Run(name, func(t *testing.T) { requireNoWarning(t, run) })
 	}
 }
 

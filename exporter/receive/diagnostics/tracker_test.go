@@ -27,16 +27,43 @@ func hasTurns(summaries ...turns.Summary) trial {
 
 func times[T any](n int, values ...T) []T { return slices.Repeat(values, n) }
 
+// warningCase is a mistake that must cause exactly one warning until it is fixed.
+type warningCase struct {
+	mistake trial
+	want    string // a pattern for the warning, including its remedy
+	fix     trial
+}
+
+func (c warningCase) run(t *testing.T) (log string) {
+	t.Helper()
+	s := newSimulation(t)
+	c.mistake(s)
+	s.wait(warningDeadline)
+	require.Len(t, s.warnings(), 1)
+	require.Regexp(t, c.want, s.warnings()[0])
+
+	c.fix(s)
+	s.wait(warningDeadline)
+	require.Empty(t, s.warnings())
+	return s.log.String()
+}
+
+func requireNoWarning(t *testing.T, run trial) {
+	t.Helper()
+	s := newSimulation(t)
+	run(s)
+	s.wait(2 * time.Minute)
+	require.Empty(t, s.log.String())
+	require.Empty(t, s.warnings())
+	require.NotEmpty(t, s.published)
+}
+
 func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 	const toneRange = " gen_ai.evaluation.score.max=5"
 	const tone = "gen_ai.evaluation.name=tone gen_ai.evaluation.score.label=ok gen_ai.evaluation.score.value="
 	good := sends(shopChats, turn("other", "u", call))
 	goodTurn := turns.Summary{Asked: true, Answered: true, HasCalls: true}
-	for name, c := range map[string]struct {
-		mistake trial
-		want    string // a pattern for the warning, including its remedy
-		fix     trial
-	}{
+	for name, c := range map[string]warningCase{
 		"no name": {sends("", call), "has no name.*OTEL_SERVICE_NAME.*/BOT/CHANNEL", sends(shop, call)},
 		"unknown spans": {sends(shop, parent("", testSpan{})), `no spans for LLM calls.*\(instrumentations: library\).*supports its version`,
 			sends(shop, call)},
@@ -74,16 +101,8 @@ func TestEachMistakeCausesOneWarningUntilItIsFixed(t *testing.T) {
 		"only answers":     {hasTurns(times(3, turns.Summary{Answered: true, HasCalls: true})...), "answers but no user messages", hasTurns(goodTurn)},
 	} {
 		t.Run(name, func(t *testing.T) {
-			s := newSimulation(t)
-			c.mistake(s)
-			s.wait(warningDeadline)
-			require.Len(t, s.warnings(), 1)
-			require.Regexp(t, c.want, s.warnings()[0])
-
-			c.fix(s)
-			s.wait(warningDeadline)
-			require.Empty(t, s.warnings())
-			require.Equal(t, 1, strings.Count(s.log.String(), "\n"), s.log.String())
+			log := c.run(t)
+			require.Equal(t, 1, strings.Count(log, "\n"), log)
 		})
 	}
 }
@@ -132,14 +151,7 @@ func TestCorrectSetupsNeverGetAWarning(t *testing.T) {
 			s.sendInTrace("service.name=gateway", trace, root, s.newID(8), call)
 		},
 	} {
-		t.Run(name, func(t *testing.T) {
-			s := newSimulation(t)
-			run(s)
-			s.wait(2 * time.Minute)
-			require.Empty(t, s.log.String())
-			require.Empty(t, s.warnings())
-			require.NotEmpty(t, s.published)
-		})
+		t.Run(name, func(t *testing.T) { requireNoWarning(t, run) })
 	}
 }
 
