@@ -134,7 +134,10 @@ func TestInstrumentations(t *testing.T) {
 	paths, err := filepath.Glob("testdata/instrumentations/*.json")
 	require.NoError(t, err)
 	require.NotEmpty(t, paths)
-	for _, path := range paths {
+	for i, path := range paths {
+		if testing.Short() && i%8 != 0 { // package traces checks the events of all recordings without a NATS server
+			continue
+		}
 		name := strings.TrimSuffix(filepath.Base(path), ".json")
 		t.Run(name, func(t *testing.T) {
 			text, err := os.ReadFile(path)

@@ -108,6 +108,9 @@ func TestRecordingsGetOnlyTrueWarningsAtAnyTime(t *testing.T) {
 
 func TestSavedRecordingsGetOnlyTrueWarnings(t *testing.T) {
 	eachRecording(t, func(t *testing.T, requests []recordedRequest, chats bool, want []string) {
+		if testing.Short() && want == nil {
+			t.Skip("the fast run checks this recording only as live traffic")
+		}
 		var saved []byte
 		for _, r := range requests {
 			saved = append(saved, r.Body...)

@@ -96,7 +96,11 @@ func equalCalls(n uint64) (reports []testSpan) {
 }
 
 func TestIdenticalConcurrentCallsAreCountedSeparately(t *testing.T) {
-	for _, n := range []uint64{50, 10_000} {
+	many := uint64(10_000)
+	if testing.Short() {
+		many = 500
+	}
+	for _, n := range []uint64{50, many} {
 		r := pipeline{}
 		r.send(shop, equalCalls(n)...)
 		require.Len(t, r.events, int(n))

@@ -101,7 +101,12 @@ func randomRequests(r *rand.Rand, badIDs bool) (requests [][]testSpan) {
 
 func TestRandomSpansAreAllCountedAndFreed(t *testing.T) {
 	pauses := []time.Duration{0, time.Second, 6 * time.Second, 11 * time.Minute, 16 * time.Minute, 31 * time.Minute}
-	for seed := range uint64(2000) {
+	seeds := uint64(2000)
+	if testing.Short() {
+		seeds = 400
+	}
+	isHandoverTool := turns.HandoverToolMatcher(turns.HandoverTools)
+	for seed := range seeds {
 		r, c, now := rand.New(rand.NewPCG(seed, 0)), turns.NewAssembler(), int64(spantest.StartSecond)*1e9
 		limited := seed%2 == 0
 		if limited {
@@ -121,7 +126,7 @@ func TestRandomSpansAreAllCountedAndFreed(t *testing.T) {
 					return
 				}
 				require.Less(t, rounds, 1000, "seed %d: Complete makes no progress", seed)
-				translator.TranslateCompleted(c.Complete(at, turns.HandoverToolMatcher(turns.HandoverTools)), &memory)
+				translator.TranslateCompleted(c.Complete(at, isHandoverTool), &memory)
 			}
 		}
 		require.NotPanics(t, func() {

@@ -37,6 +37,36 @@ type recorded struct {
 	Body  json.RawMessage
 }
 
+func (r recorded) decode(t testing.TB) []*span.Span {
+	read := span.Read
+	if strings.HasSuffix(r.Path, "/logs") {
+		read = span.ReadEvaluations
+	}
+	var spans []*span.Span
+	var err error
+	if r.Path == packedPath {
+		spans, err = span.Unpack(r.Body)
+	} else {
+		err = read(bytes.NewReader(r.Body), true, func(s *span.Span) error {
+			spans = append(spans, s)
+			return nil
+		})
+	}
+	require.NoError(t, err)
+	return spans
+}
+
+// packTraces converts trace requests to the format of the span stream, which is much faster to decode than JSON.
+func packTraces(t testing.TB, requests []recorded) []recorded {
+	packed := slices.Clone(requests)
+	for i, r := range requests {
+		if !strings.HasSuffix(r.Path, "/logs") {
+			packed[i] = recorded{r.After, packedPath, span.Pack(r.decode(t))}
+		}
+	}
+	return packed
+}
+
 func recordings(t testing.TB) (all []recording) {
 	t.Helper()
 	paths, err := filepath.Glob("../testdata/chats/*.json")
@@ -106,22 +136,7 @@ func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (c
 	for _, r := range requests {
 		now += int64(r.After * 1e9)
 		until(now)
-		read := span.Read
-		if strings.HasSuffix(r.Path, "/logs") {
-			read = span.ReadEvaluations
-		}
-		var spans []*span.Span
-		var err error
-		if r.Path == packedPath {
-			spans, err = span.Unpack(r.Body)
-		} else {
-			err = read(bytes.NewReader(r.Body), true, func(s *span.Span) error {
-				spans = append(spans, s)
-				return nil
-			})
-		}
-		require.NoError(t, err)
-		c.Add(repack(t, spans), span.Path{}, now)
+		c.Add(repack(t, r.decode(t)), span.Path{}, now)
 	}
 	until(now + int64(after))
 	for days := range int64(3) { // let all retention periods expire
@@ -133,7 +148,7 @@ func replayWithEvents(t testing.TB, requests []recorded, after time.Duration) (c
 }
 
 // oneSpanPerRequest splits each request into single spans and shuffles them.
-func oneSpanPerRequest(requests []recorded) (all []recorded) {
+func oneSpanPerRequest(t testing.TB, requests []recorded) (all []recorded) {
 	random := rand.New(rand.NewPCG(1, 2))
 	for _, r := range requests {
 		var list []string
@@ -141,12 +156,8 @@ func oneSpanPerRequest(requests []recorded) (all []recorded) {
 			all = append(all, r)
 			continue
 		}
-		err := span.Read(bytes.NewReader(r.Body), true, func(s *span.Span) error {
+		for _, s := range r.decode(t) {
 			list = append(list, string(span.Pack([]*span.Span{s})))
-			return nil
-		})
-		if err != nil {
-			panic(err)
 		}
 		random.Shuffle(len(list), func(i, j int) { list[i], list[j] = list[j], list[i] })
 		for i, one := range list {
@@ -196,6 +207,7 @@ func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 	const path = "testdata/chats.txtar"
 	want, got := readGoldenEvents(t, path), map[string][]string{}
 	for _, r := range recordings(t) {
+		packed := packTraces(t, r.Requests)
 		for mode, change := range map[string]func([]recorded) []recorded{
 			"as sent": func(r []recorded) []recorded { return r },
 			"ten times": func(r []recorded) []recorded {
@@ -217,19 +229,22 @@ func TestRecordedConversationsAreCountedInAnyDeliveryOrder(t *testing.T) {
 				return all
 			},
 			"backwards":       func(r []recorded) []recorded { slices.Reverse(r); return r },
-			"each span alone": oneSpanPerRequest,
-			"long prompts":    withLongPrompts,
+			"each span alone": func(r []recorded) []recorded { return oneSpanPerRequest(t, r) },
+			"long prompts":    func([]recorded) []recorded { return withLongPrompts(slices.Clone(r.Requests)) },
 		} {
 			t.Run(r.name+"/"+mode, func(t *testing.T) {
 				voice := strings.HasPrefix(r.name, "livekit") || strings.HasPrefix(r.name, "pipecat")
 				if voice && mode == "backwards" {
 					t.Skip("a voice turn is counted when its own span arrives, and SDKs export that span after its children")
 				}
+				if testing.Short() && mode == "long prompts" && !slices.Contains([]string{"pipecat", "pydantic-ai", "vercel-ai-6"}, r.name) {
+					t.Skip("the fast run pads only a few recordings")
+				}
 				after := 2 * turns.GracePeriod
 				if r.name == "orphans" { // these spans wait for parents that never arrive
 					after += turns.ParentTimeout
 				}
-				counts, events := replayWithEvents(t, change(slices.Clone(r.Requests)), after)
+				counts, events := replayWithEvents(t, change(slices.Clone(packed)), after)
 				for _, name := range slices.Sorted(maps.Keys(r.Expected)) {
 					if counts[name] != r.Expected[name] {
 						t.Errorf("%s is %v, want %v", name, counts[name], r.Expected[name])

@@ -239,7 +239,11 @@ func TestByteOrderMarkAndTrailingCommasAreAccepted(t *testing.T) {
 
 func TestModelWithManyPricesIsReadQuickly(t *testing.T) {
 	var b strings.Builder
-	for i := range 100_000 {
+	count := 100_000
+	if testing.Short() {
+		count = 1000
+	}
+	for i := range count {
 		_, _ = fmt.Fprintf(&b, `"input_cost_per_token_above_%d_tokens": 1e-6, `, i)
 	}
 	defer watchdog.Watch(b.String())()

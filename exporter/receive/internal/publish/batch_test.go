@@ -96,8 +96,12 @@ func countBatched(stored []stream.Message) (n int) {
 func TestBatchesStoreEachMessageOnceAndInOrder(t *testing.T) {
 	r, p := startBatching(t)
 	require.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs("0 ", 50))))
+	requests := 10
+	if testing.Short() {
+		requests = 3
+	}
 	var sending sync.WaitGroup
-	for i := range 10 {
+	for i := range requests {
 		for range 2 { // send each request twice
 			sending.Go(func() {
 				assert.NoError(t, publishAll(t.Context(), p, slices.Values(messagesWithIDs(fmt.Sprint(i, " "), 700))))
@@ -106,7 +110,7 @@ func TestBatchesStoreEachMessageOnceAndInOrder(t *testing.T) {
 	}
 	sending.Wait()
 	stored := r.Stored()
-	require.Len(t, stored, 7000)
+	require.Len(t, stored, requests*700)
 	require.True(t, slices.ContainsFunc(stored, receivetest.InBatch))
 	next := map[string]int{}
 	for _, m := range stored {

@@ -2,7 +2,6 @@ package dedup
 
 import (
 	"errors"
-	"fmt"
 	"runtime"
 	"testing"
 
@@ -53,10 +52,12 @@ func TestSpansAreForgottenAfterTwoGenerations(t *testing.T) {
 			var d Deduplicator
 			others := NewDelivery()
 			require.True(t, send(t, &d, AlreadyStored, two[0]).HasOwnEvent())
+			largest := 0
 			for i := range full * maxRemembered {
-				d.await(digestOf(fmt.Sprint("other ", i)), descendant{delivery: others})
-				require.LessOrEqual(t, len(d.current.spans)+len(d.current.descendants), maxRemembered)
+				d.await(digest(i+1), descendant{delivery: others})
+				largest = max(largest, len(d.current.spans)+len(d.current.descendants))
 			}
+			require.LessOrEqual(t, largest, maxRemembered)
 			countedAgain := send(t, &d, AlreadyStored, two[1]).HasOwnEvent()
 			require.Equal(t, want, countedAgain, "%v after %d memories", two, full)
 		}

@@ -12,6 +12,10 @@ import (
 )
 
 func TestSizeIsCloseToTheHeapUsage(t *testing.T) {
+	copies := 2000
+	if testing.Short() {
+		copies = 500
+	}
 	long := strings.Repeat("x", 5000)
 	list := func(name, item string) string {
 		return fmt.Sprintf(`%q: [%s%s]`, name, strings.Repeat(item+",", 7), item)
@@ -28,7 +32,7 @@ func TestSizeIsCloseToTheHeapUsage(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			spans, err := ReadAll(spantest.JSONRequest(c.resource, "scope", c.fields), true)
 			require.NoError(t, err)
-			packed, kept := Pack(spans), make([]*Span, 2000)
+			packed, kept := Pack(spans), make([]*Span, copies)
 			before, estimate := spantest.LiveHeap(), int64(0)
 			for i := range kept {
 				spans, err = Unpack(packed)
