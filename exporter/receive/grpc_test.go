@@ -10,10 +10,12 @@ import (
 	"encoding/binary"
 	"encoding/pem"
 	"errors"
+	"fmt"
 	"io"
 	"math"
 	"net"
 	"net/http"
+	"net/http/httptest"
 	"os"
 	"path/filepath"
 	"strings"
@@ -436,5 +438,26 @@ func TestCustomAttributeNamesApplyToEveryRoute(t *testing.T) {
 			}
 			require.Contains(t, r.Payloads(), `"botversion":"b17"`)
 		})
+	}
+}
+
+func TestHTTPStatusesMapToGRPCCodes(t *testing.T) {
+	for status, want := range map[int]string{
+		400: "3 INVALID_ARGUMENT", 401: "16 UNAUTHENTICATED", 403: "7 PERMISSION_DENIED", 404: "12 UNIMPLEMENTED", 413: "8 RESOURCE_EXHAUSTED",
+		415: "12 UNIMPLEMENTED", 429: "14 UNAVAILABLE", 500: "13 INTERNAL", 503: "14 UNAVAILABLE",
+	} {
+		require.Equal(t, want, fmt.Sprintf("%d %[1]s", grpcCodeOf(status)), status)
+	}
+}
+
+func TestGRPCErrorTextIsEscapedAndTruncated(t *testing.T) {
+	long := strings.Repeat("x", 1023)
+	for text, want := range map[string]string{" 5% ~\né\n": "5%25 ~%0A%C3%A9", long + "é": long, long + "yz": long + "y"} {
+		w := httptest.NewRecorder()
+		writeGRPCError(w, grpcNotFound, text)
+		require.Equal(t, http.Header{
+			"Content-Type": {"application/grpc"}, "Grpc-Accept-Encoding": {"gzip,zstd,deflate,snappy,identity"},
+			"Grpc-Status": {"5"}, "Grpc-Message": {want},
+		}, w.Header())
 	}
 }

@@ -120,3 +120,22 @@ func TestVoteTakesItsBotFromTheTurn(t *testing.T) {
 		require.NotContains(t, string(m.Data), "secret")
 	}
 }
+
+func TestScoresWithoutASpanStreamNeedABotInThePath(t *testing.T) {
+	r := newReceiver(t, Config{})
+	r.config.Chats.Conn = nil
+	r = r.another()
+	const score = `{"id":"s","type":"score-create","timestamp":"2026-01-02T03:04:05Z","body":{"traceId":"t","name":"thumbs","value":1}}`
+	const batch = `{"batch":[{"id":"l","type":"sdk-log"},` + score + "," + score + "]}"
+	for _, prefix := range []string{"", "/shop/web"} {
+		require.JSONEq(t, `{"errors":[],"successes":[{"id":"l","status":201},{"id":"s","status":201},{"id":"s","status":201}]}`,
+			r.post(prefix+"/api/public/ingestion", batch).Body.String())
+	}
+	require.Len(t, r.Stored(), 1)
+	require.Contains(t, r.Payloads(), `"time":"2026-01-02T03:04:05`)
+	require.Equal(t, 2, r.refused("missing_field"))
+	r.Handler.(*Receiver).server.publisher.FlushDeadLetters(t.Context())
+	require.Equal(t, map[string]uint64{" missing_field": 2}, r.Rejections())
+	require.Equal(t, http.StatusAccepted, r.do(http.MethodDelete, "/api/public/scores/s", "").Code)
+	require.Equal(t, http.StatusBadRequest, r.post("/api/public/ingestion", "[]").Code)
+}

@@ -19,8 +19,10 @@ import (
 	"github.com/stretchr/testify/require"
 	"google.golang.org/protobuf/encoding/protowire"
 
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // repeatReader returns its text in an endless loop.
@@ -160,4 +162,15 @@ func TestChunkedTranslationStoresAllEvents(t *testing.T) {
 	require.Equal(t, spans, events)
 	status, _ = send("nowhere")
 	require.Equal(t, http.StatusServiceUnavailable, status)
+}
+
+func TestRequestAboveTheSharedBufferIsTranslatedInChunks(t *testing.T) {
+	r := newReceiver(t, Config{})
+	s := r.Handler.(*Receiver).server
+	s.bufferedSpanBytes.Store(maxBufferedSpanBytes)
+	const plainSpans = minChunkBytes / translationBytes
+	body := strings.NewReplacer("bot.chats", "other", `"spans": [`, `"spans": [`+strings.Repeat("{},", plainSpans)).Replace(receivetest.TurnTrace("shop"))
+	require.Equal(t, http.StatusOK, r.post("/v1/traces", body, "Content-Type", jsonType).Code)
+	require.Equal(t, tracesummary.Counts{Spans: plainSpans + 2, Translated: plainSpans + 2, ToolCalls: 1}, s.diagnostics.Reports()[0].Counts)
+	require.EqualValues(t, maxBufferedSpanBytes, s.bufferedSpanBytes.Load())
 }

@@ -3,12 +3,14 @@ package receive
 import (
 	"log/slog"
 	"net/http"
+	"net/http/httptest"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
@@ -56,4 +58,29 @@ func TestPostedTableIsRejectedWithAPointerToTheTutorial(t *testing.T) {
 			require.Equal(t, c.advice, strings.Contains(response.Body.String(), exporter.PastChatsAdvice), response.Body.String())
 		})
 	}
+}
+
+func TestWhichBodiesLookLikeATable(t *testing.T) {
+	r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/", http.NoBody)
+	for body, want := range map[string]bool{
+		"a,b,c": true, "title\na;b;c": true, "a\tb\tc": true, "a|b|c": true,
+		"a,b\nc,d": false, " [1,2,3]": false, "data={a,b,c}": false, strings.Repeat("x", 1023) + ",,": false,
+	} {
+		require.Equal(t, want, looksLikeTable(r, []byte(body)), body)
+	}
+	for _, mediaType := range []string{"text/CSV", "text/tab-separated-values"} {
+		r.Header.Set("Content-Type", mediaType)
+		require.True(t, looksLikeTable(r, []byte("a")), mediaType)
+	}
+	r.Header.Set("Ce-Specversion", "1.0")
+	require.False(t, looksLikeTable(r, []byte("a,b,c")))
+}
+
+func TestEventIsTooOldOnlyBeyondTheLimit(t *testing.T) {
+	s := &server{Config: Config{Chats: ChatConfig{MaxPast: time.Minute}}}
+	e := &event.Event{Time: 1e9, HasTime: true}
+	require.False(t, s.isTooOld(e, time.Unix(61, 0)))
+	require.True(t, s.isTooOld(e, time.Unix(61, 1)))
+	require.False(t, s.isTooOld(&event.Event{}, time.Unix(99, 0)), "the event has no time")
+	require.False(t, new(server).isTooOld(e, time.Unix(99, 0)), "there is no limit")
 }

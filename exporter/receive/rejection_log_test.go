@@ -73,3 +73,12 @@ func TestRejectionLogRemembersALimitedNumberOfLines(t *testing.T) {
 	rejections.admit("new", now.Add(repeatInterval))
 	require.Equal(t, 1, rejections.lines.Len(), "expired lines make room")
 }
+
+func TestOnlyWellKnownMethodsAndPathSegmentsAreLogged(t *testing.T) {
+	for method := range strings.FieldsSeq("GET HEAD POST PUT PATCH DELETE OPTIONS") {
+		require.Equal(t, method, safeMethod(method))
+	}
+	require.Equal(t, "*", safeMethod("SECRET"))
+	require.Equal(t, "/*/*/v1/traces", safePath("/shop/secret/v1/traces"))
+	require.Equal(t, "/v1/v2/v3/v4/v5/v6/v7/*", safePath("/v1/v2/v3/v4/v5/v6/v7/v8/v9"))
+}

@@ -123,3 +123,24 @@ func TestSlipsNeverMakeTokensFree(t *testing.T) {
 		})
 	}
 }
+
+func TestWarningsCountAndNameTheAffectedModels(t *testing.T) {
+	list, err := Read(strings.NewReader(`{
+"a": {"input_cost_per_token": 0.005},
+"b": {"input_cost_per_token": 1e-6, "Currency": "eur"},
+"c": {"output_cost_per_token": 1e-6, "CURRENCY": "EUR"},
+"d": {"tiered_pricing": [{"range": [0, 9], "input_cost_per_token": 1e-6}], "_currency": "EUR"},
+"e": {"input_cost_per_token": 1e-6, "output_cost_per_token": null},
+"f": {"input_cost_per_token": 1e-6, "output_price_per_tokens_above_9k_tokens": 1e-6},
+"g": {"tiered_pricing": [{"range": [0, 9], "cache_write_input_token_costs": 1e-6}]},
+"valid": {"input_cost_per_token": 0.0049, "currency": " usd ", "tiered_pricing": [{"range": []}]},
+"without prices": {"currency": "EUR"}}`))
+	require.NoError(t, err)
+	require.Equal(t, []string{
+		"skipped 4 of 8 models because a price is invalid or implausibly high: a, b, c, d. Calls to these models are counted without " +
+			"a cost. If you use any of them, correct their prices. For a, input_cost_per_token is 0.005, which is 5000 USD per million " +
+			"tokens; expected a price per token, so divide a price per million tokens by 1000000",
+		"3 of 8 models have a price that is null or has a misspelled name: e, f, g. Calls that need such a price are counted without " +
+			"a cost. For e, output_cost_per_token is null; set it to a price, or to 0 if the tokens are free",
+	}, list.Warnings())
+}

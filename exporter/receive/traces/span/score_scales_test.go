@@ -35,3 +35,19 @@ func TestScoreNamesAreBounded(t *testing.T) {
 	require.Equal(t, maxScoreNames, scales.histories.Len())
 	require.NotNil(t, scales.histories.Peek(scoreName{name: 2*maxScoreNames - 1}))
 }
+
+func TestScaleChangesOnceItsSupportIsOutweighed(t *testing.T) {
+	for want, series := range map[scale][][]float64{
+		unitScale:    {{0.5, 4}, {0, 1, 4}, {1, 1, 1, 1, 1, 1, 1, 1, 1, 1, 4}, {11, 11}, {10}, {4, 0.5}, {4, 4, 4, 4, 0, 0, 0}, {0.5, 4, 1, 4}, {50, 50, 1, 1, 1, 50}},
+		starScale:    {{2}, {5}, {0, 4}, {1, 1, 1, 1, 1, 1, 1, 1, 1, 4}, {4, 0}, {4, 4, 4, 0.5, 0.5}, {4, 3.5, 0.5}, {4, 0, 1, 1}, {8, 8, 0, 4, 4}},
+		unknownScale: {{11, 11, 11}, {6, 10}, {3.5, 3.5, 3.5}, {-1, -1, -1}, {50, 50, 1, 1, 50}, {8, 8, 0, 4}},
+	} {
+		for _, values := range series {
+			var h scaleHistory
+			for i, v := range values {
+				h.learn(&Evaluation{value: v, hasValue: true}, textHash(i+1))
+			}
+			require.Equal(t, want, h.scale, values)
+		}
+	}
+}

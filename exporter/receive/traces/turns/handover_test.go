@@ -4,6 +4,9 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
 )
 
 func TestHandoverToolMatcher(t *testing.T) {
@@ -21,5 +24,41 @@ func TestHandoverToolMatcher(t *testing.T) {
 		"should_escalate_to_human", "get_human_handoff_status", "retransfer_to_human", "search_support", "support_hours",
 	} {
 		assert.False(t, matches(tool), tool)
+	}
+}
+
+func TestEarlyHandoverBelongsToTheTurnThatEnclosesIt(t *testing.T) {
+	handover := toolCall.With("gen_ai.tool.name", "transfer_to_human")
+	for name, c := range map[string]struct {
+		at    uint64
+		attrs attrMap
+		want  int
+	}{
+		"before the turn":    {99, handover, 0},
+		"at its start":       {100, handover, 1},
+		"at its end":         {200, handover, 1},
+		"after the turn":     {201, handover, 0},
+		"other trace":        {150, handover.With("trace", 2), 0},
+		"same conversation":  {150, handover.With("trace", 2, "chat.id", "c"), 1},
+		"other conversation": {150, handover.With("chat.id", "d"), 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			a := NewAssembler()
+			require.True(t, complete(a, testSpan{"sdk/2", c.at, 300, c.attrs}).Steps[0].IsStrayHandover())
+			found := complete(a, testSpan{"app/1", 100, 200, inChat}).Handovers
+			require.Len(t, found, c.want)
+			for _, h := range found {
+				require.Equal(t, spantest.StartSecond*1e9+c.at*1e6, h.At)
+			}
+		})
+	}
+}
+
+func TestHandoverIsNotStrayWithinThreeMinutesOfACountedHandover(t *testing.T) {
+	handover := toolCall.With("gen_ai.tool.name", "transfer_to_human")
+	for at, want := range map[uint64]bool{179_999: false, 180_000: true} {
+		a := NewAssembler()
+		complete(a, testSpan{"app/1", 0, 9, inChat}, testSpan{"app/2<1", 1, 8, handover})
+		require.Equal(t, want, complete(a, testSpan{"app/1", at, at + 9, handover.With("trace", 2)}).Steps[0].IsStrayHandover(), at)
 	}
 }

@@ -1,0 +1,261 @@
+package span
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
+)
+
+// classified decodes and classifies one span.
+func classified(t *testing.T, s testSpan) *Step {
+	t.Helper()
+	spans, err := ReadAll(spantest.Request(shop, s), false)
+	require.NoError(t, err)
+	return ClassifyAll(spans, Path{})[0]
+}
+
+func TestPropertiesOfSpans(t *testing.T) {
+	const operation = "gen_ai.operation.name"
+	with := func(pairs ...any) testSpan { return testSpan{"sdk/2<1", 0, 9, attrMap{}.With(pairs...)} }
+	serves := func(method string, milliseconds uint64) testSpan {
+		return testSpan{"sdk/2<1", 0, milliseconds, attrMap{"server": true, "http.request.method": method}}
+	}
+	type examples = []testSpan
+	for name, c := range map[string]struct {
+		has     func(*Step) bool
+		yes, no examples
+	}{
+		"request": {(*Step).IsRequest,
+			examples{serves("POST", 1), with("server", true, "http.method", "GET"), with("server", true, "method", "GET")},
+			examples{with("server", true), with("method", "GET"), with("server", true, "method", "GET", "http.status_code", 101)}},
+		"upgrade":        {(*Step).IsUpgrade, examples{with("http.response.status_code", 101)}, examples{with("http.response.status_code", 200)}},
+		"socket message": {(*Step).IsSocketMessage, examples{with("asgi.event.type", "websocket.send")}, examples{with("asgi.event.type", "http.request")}},
+		"root":           {(*Step).IsRoot, examples{{ID: "sdk/1"}, with("remote", true), with("server", true), with("consumer", true)}, examples{with()}},
+		"whole turn": {(*Step).MayBeWholeTurn,
+			examples{{ID: "sdk/1"}, serves("POST", 200)},
+			examples{with(), serves("POST", 199), with("server", true, "method", "GET"), with("server", true, "http.method", "GET")}},
+		"routine": {(*Step).IsRoutine,
+			examples{{ID: "sdk/1"}, serves("GET", 999), serves("HEAD", 1), serves("OPTIONS", 1)},
+			examples{with(), serves("GET", 1000), serves("PUT", 1), with("remote", true, "method", "POST")}},
+		"incidental ID": {(*Step).HasIncidentalID,
+			examples{with("sessionId", "c", "method", "GET"), with("chat.id", "c", "scope", "instrumentation.redis"), with("thread_id", "c", "method", "GET")},
+			examples{with("session.id", "c"), with("gen_ai.conversation.id", "c", "method", "GET")}},
+		"background": {(*Step).IsBackground, examples{with("bot.chats", "false")}, examples{with(), with("bot.chats", "True")}},
+		"voice agent": {(*Step).IsVoiceAgent,
+			examples{with("scope", "livekit-agents"), with("scope", "pipecat.turn"), with("name", "user_turn"), with("name", "agent_turn"), with("turn.number", 1)},
+			examples{with()}},
+		"user input": {(*Step).HasUserInput, examples{with("lk.user_input", "hi"), with("lk.pii.user_input", "hi")}, examples{with("lk.user_input", "")}},
+		"chat call": {(*Step).IsChatCall,
+			examples{with(operation, "chat"), with("gen_ai.response.model", "m", "failed", true), with("gen_ai.request.model", "m", "output_tokens", 1)},
+			examples{with(operation, "embeddings"), with(operation, "rerank"), with("gen_ai.request.model", "m"), with("input_tokens", 1)}},
+		"tool execution": {(*Step).IsToolExecution, examples{with(operation, "execute_tool")}, examples{with(operation, "retrieval"), with()}},
+		"convention":     {(*Step).FollowsConvention, examples{with("logfire.span_type", "span"), with("tool.name", "x")}, examples{with()}},
+		"framework": {(*Step).IsFromFramework,
+			examples{with("openinference.span.kind", "CHAIN"), with("tool.name", "x")},
+			examples{with("logfire.span_type", "span"), with("span.type", "web")}},
+		"only evaluates": {(*Step).OnlyEvaluates, examples{with("annotation.name", "tone")}, examples{with(), with("evaluation.name", "tone", operation, "chat")}},
+		"score": {(*Step).IsScore,
+			examples{with("scope", scoreScope, "name", evaluationEvent, "begins", 0)},
+			examples{with("scope", scoreScope, "name", evaluationEvent), with("scope", scoreScope, "begins", 0), with("name", evaluationEvent, "begins", 0)}},
+		"error": {(*Step).EndedWithError,
+			examples{with("failed", true), with("exception", "E", "langsmith.span.kind", "chain")},
+			examples{with("exception", "E"), with("langsmith.span.kind", "chain"), with("error", "CancelledError")}},
+		"wants a tool": {(*Step).WantsTool,
+			examples{
+				with("gen_ai.response.finish_reasons", "tool_calls"), with("gen_ai.response.finish_reason", "function_call"),
+				with("gen_ai.response.stop_reason", "TOOL_USE"), with("llm.stop_reason", "tool_use"), with("ai.response.finishReason", "tool-calls"),
+				with("finish_reason", "tool_calls", "llm.finish_reason", "stop"), with("gen_ai.completion.0.finish_reason", "tool_calls"),
+				with("gen_ai.completion.0.tool_calls.0.name", "search", "finish_reason", "STOP"),
+			},
+			examples{with("finish_reason", "stop"), with("gen_ai.completion.0.name", "clerk")}},
+		"output": {func(s *Step) bool { return HasOutput(s) },
+			examples{
+				with("output_tokens", 1), with("answer began", 1), with("ai.response.msToFirstChunk", 1), with("finish_reason", "stop"),
+				with("ai.response.text", "hi"), with("gen_ai.completion", "hi"), with("gen_ai.completion", `[{"text": "hi"}]`),
+				with("gen_ai.completion.0.content", "hi", "gen_ai.completion.1.content", ""), with("llm.output_messages.0.message.content", "hi"),
+				with("llm.output_messages.0.message.contents.0.message_content.text", "hi"),
+			},
+			examples{
+				with("input_tokens", 1), with("finish_reason", "stop", "failed", true), with("finish_reason", "tool_calls"), with("finish_reason", ""),
+				with("gen_ai.completion", ""), with("gen_ai.completion", "null"), with("gen_ai.completion", `""`),
+				with("gen_ai.completion", `[{"content": ""}]`), with("ai.response.text", ""),
+			}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			for _, s := range c.yes {
+				require.True(t, c.has(classified(t, s)), s)
+			}
+			for _, s := range c.no {
+				require.False(t, c.has(classified(t, s)), s)
+			}
+		})
+	}
+}
+
+func TestMessagesAreReadFromEveryAttribute(t *testing.T) {
+	const request = `{"role":"assistant","tool_calls":[{"function":{"name":"search"}},{"function":{"name":"refund"}}]}`
+	for input, output := range map[string]string{
+		"gen_ai.input.messages":        "gen_ai.output.messages",
+		"gen_ai.prompt":                "gen_ai.completion",
+		"ai.prompt.messages":           "ai.response.toolCalls",
+		"langfuse.observation.input":   "langfuse.observation.output",
+		"mlflow.spanInputs":            "mlflow.spanOutputs",
+		"genkit:input":                 "genkit:output",
+		"gcp.vertex.agent.llm_request": "gcp.vertex.agent.llm_response",
+		"input":                        "gen_ai.completion",
+		"llm.messages":                 "gen_ai.completion",
+	} {
+		s := classified(t, chatCall(attrMap{
+			input:  `[{"role":"user"},{"role":"human"},` + request + `,{"role":"tool"}]`,
+			output: `[{"type":"tool_use","name":"track"}]`,
+		}))
+		require.Equal(t, RoleTool, s.LastRole(), input)
+		require.Equal(t, 2, s.UserMessages(), input)
+		require.Equal(t, []string{"search", "refund"}, s.AnsweredTools(), input)
+		require.Equal(t, []string{"track"}, s.RequestedTools(), output)
+	}
+}
+
+func TestFlattenedToolResultIsNoUserMessage(t *testing.T) {
+	messages := attrMap{"llm.input_messages.10.message.role": "user", "llm.input_messages.2.message.role": "user", "llm.input_messages.9.message.role": "ai"}
+	for id, want := range map[string]string{"": "user 2", "call-1": "tool 1"} {
+		s := classified(t, chatCall(messages.With("llm.input_messages.10.message.tool_call_id", id)))
+		require.Equal(t, want, fmt.Sprintf("%s %d", s.LastRole(), s.UserMessages()))
+	}
+}
+
+func TestNameDigestIgnoresCountersAndIDs(t *testing.T) {
+	digest := func(name string) NameDigest {
+		return classified(t, testSpan{"sdk/1", 0, 9, attrMap{"name": name, "server": true, "method": "POST"}}).NameDigest()
+	}
+	require.Equal(t, digest("POST /chats/ab-12/turn1"), digest("POST /chats/3F/turn22"))
+	require.NotEqual(t, digest("POST /chats"), digest("POST /title"))
+	for _, route := range []string{"/chat/completions", "/v1/completions", "/v1/messages", "/v1/responses"} {
+		require.Equal(t, ModelEndpoint, digest("POST "+route), route)
+	}
+	require.Zero(t, digest(""))
+	require.Zero(t, classified(t, chatCall(attrMap{"name": "POST /v1/messages"})).NameDigest())
+}
+
+func TestFieldsAllowWhatAnEventCanHold(t *testing.T) {
+	for f, limit := range map[Field]float64{
+		Cost: event.MaxCost, FirstChunk: event.MaxSeconds, FirstChunkMillis: 1000 * event.MaxSeconds, InputTokens: event.MaxTokens,
+	} {
+		for n, want := range map[float64]bool{-1: false, 0: true, 0.5: f != InputTokens, limit: true, 2 * limit: false} {
+			require.Equal(t, want, f.allows(n), "field %d, value %v", f, n)
+		}
+	}
+}
+
+func TestIntervalArithmetic(t *testing.T) {
+	require.EqualValues(t, 7, Interval{3, 10}.Length())
+	require.Zero(t, Interval{10, 3}.Length())
+	require.EqualValues(t, 4, Interval{3, 10}.EndGap(Interval{1, 14}))
+	require.EqualValues(t, 4, Interval{1, 14}.EndGap(Interval{3, 10}))
+	require.Equal(t, spantest.StartSecond*1e9+6e6, classified(t, testSpan{"sdk/1", 2, 10, nil}).Midpoint())
+	require.Zero(t, classified(t, testSpan{"sdk/1", 10, 2, nil}).Duration())
+	require.Zero(t, classified(t, chatCall(attrMap{"begins": 0})).Duration())
+}
+
+func TestToolNamesAreSplitIntoWords(t *testing.T) {
+	words, qualified := ToolWords("mcp__desk.openCRMTicket_v2")
+	require.Equal(t, []string{"mcp", "desk", "open", "crm", "ticket", "v2"}, words)
+	require.Equal(t, []bool{false, true, true, false, false, false}, qualified)
+}
+
+func TestPricingDetailsHaveEachKindOfAudio(t *testing.T) {
+	s := classified(t, chatCall(attrMap{
+		"gen_ai.response.model": "m", "gen_ai.usage.audio.input_tokens": 5, "gen_ai.usage.audio.output_tokens": 3,
+		"gen_ai.usage.audio.cache_read.input_tokens": 2,
+	}))
+	require.Equal(t, PricingDetails{ResponseModel: "m", AudioInput: 5, AudioOutput: 3, AudioCacheRead: 2}, PricingOf(s))
+}
+
+func TestBothDecodersAndTheSpanStreamKeepEveryField(t *testing.T) {
+	request := spantest.Request(shop, testSpan{"sdk/2<1", 3, 9, attrMap{
+		"name": "user_turn", "server": true, "remote": true, "status message": "timed out", "trace state": "ot=th:8", "about": "t/3",
+		"answer began": 2, "exception": "E", "input_tokens": 7, "operation.cost": 0.25,
+	}})
+	binary, err := ReadAll(request, false)
+	require.NoError(t, err)
+	fromJSON, err := ReadAll(spantest.AsJSON(t, request), true)
+	require.NoError(t, err)
+	for _, s := range ClassifyAll(slices.Concat(binary, fromJSON, repack(t, binary)), Path{}) {
+		require.Equal(t, "shop sdk user_turn 6ms", fmt.Sprint(s.Bot(), " ", s.Scope(), " ", s.Name(), " ", s.Duration()))
+		require.Equal(t, outcome{errorName: "E", exception: "E", raised: true, cause: timedOut}, s.outcome)
+		require.Equal(t, []string{"7", "0.25", "0.002", "0.5"},
+			[]string{s.Text(InputTokens), s.Text(Cost), s.Text(FirstChunk), s.attrs.text(samplingAttribute)})
+		require.True(t, s.IsServer())
+		require.True(t, s.remote)
+		require.Len(t, s.Links(), 1)
+	}
+}
+
+func TestNamesThatLookLikeIDs(t *testing.T) {
+	for isUser, names := range map[bool]string{
+		false: "app.conversation.id conv_id convoId app.session-id app.thread_id chatid dialogID dialogue_id room_id",
+		true:  "app.user.id customer_id visitor_id sender_id contact_id member_id participant_id caller_id",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			require.Equal(t, []UnreadID{{name, isUser}}, classified(t, chatCall(attrMap{name: "1"})).UnreadIDs())
+		}
+	}
+	for name := range strings.FieldsSeq("thread.id order_id user_ip user_ad mcp.session.id api_key_user_id db.user.id " +
+		"process.user.id tls.session_id lk.room_id") {
+		require.Empty(t, classified(t, chatCall(attrMap{name: "1"})).UnreadIDs(), name)
+	}
+}
+
+func TestExceptionsOfAllRuntimesAndFrameworksHaveTheirCause(t *testing.T) {
+	for want, names := range map[cause]string{
+		canceled: `asyncio.CancelledError GeneratorExit KeyboardInterrupt ClientDisconnect ClientDisconnected WebSocketDisconnect
+			RequestAborted AbortError ABORT_ERR APIUserAbortError CanceledError ERR_CANCELED ResponseAborted Outer$CancellationException
+			JobCancellationException ClientAbortException AsyncRequestNotUsableException OperationCanceledException TaskCanceledException
+			Canceled Cancelled CANCELLED canceled cancelled 499 client_disconnect client_disconnected RunCancelled
+			_FunctionToolCancelledError _RedactedExceptionCancellationError RunCancelledException WorkflowCancelledByUser`,
+		interrupted: `MyGraphInterrupt MyNodeInterrupt MyParentCommand GraphBubbleUp GraphDrained ApprovalRequired CallDeferred
+			SkipModelRequest SkipToolValidation SkipToolExecution InterruptException InterruptError StopAgentRun WaitingForEvent
+			ToolInterruptError toolInterruptError Interrupt GenkitInterrupt NodeInterruptedError HumanFeedbackPending BreakpointException
+			WorkflowInterrupted UserInputRequiredException MiddlewareTermination`,
+		timedOut: "ReadTimeout ETIMEDOUT DeadlineExceeded",
+		"":       "OrderCancelledError 500",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			require.Equal(t, want, causeOfType(name), name)
+		}
+	}
+}
+
+func TestEveryMessageFormatYieldsItsRolesAndTools(t *testing.T) {
+	for want, names := range map[Role]string{
+		RoleUser: "user human", RoleAssistant: "assistant ai model tool-call", RoleSystem: "system developer", RoleTool: "tool function tool-response",
+	} {
+		for name := range strings.FieldsSeq(names) {
+			require.Equal(t, want, scanMessages(`[{"role":"`+name+`"}]`).lastRole, name)
+		}
+	}
+	request := messageList{lastRole: RoleAssistant, tools: []string{"search"}}
+	result := messageList{lastRole: RoleTool}
+	for _, c := range []struct {
+		format, names string
+		want          messageList
+	}{
+		{`{%q:[{"role":"tool"}]}`, "messages message contents content parts choices generations kwargs input output", result},
+		{`[{%q:[{"role":"tool"}]}]`, "input output", messageList{}},
+		{`{%q:{"name":"search"}}`, "tool_calls toolCalls function_call functionCall toolRequest toolUse", request},
+		{`[{"type":%q,"name":"search"}]`, "tool_call tool-call tool_use function_call", request},
+		{`{"role":"user","parts":[{%q:{}}]}`, "functionResponse function_response toolResponse toolResult", result},
+		{`{"role":"user","parts":[{"type":%q}]}`, "tool_call_response tool-result tool_result function_call_output", result},
+	} {
+		for name := range strings.FieldsSeq(c.names) {
+			text := fmt.Sprintf(c.format, name)
+			require.Equal(t, c.want, scanMessages(text), text)
+		}
+	}
+}
