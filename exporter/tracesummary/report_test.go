@@ -126,3 +126,14 @@ func TestWarningsThatDependOnOtherFindings(t *testing.T) {
 	r := reportOf(s, checks{StatedSampling: "x", Sampling: "x", NoUser: "x", ConnectionTurn: "x", SeveralMessages: "x"})
 	require.Equal(t, []Warning{sampledTraces.with("sends", "62.5%"), noUser, connectionTurn}, r.Warnings)
 }
+
+func TestEveryWarningHasAProblemAndARemedy(t *testing.T) {
+	for _, w := range []Warning{
+		noCalls, requestsWithoutCalls, turnsWithoutCalls, callsInOtherService, callsOutsideTurns, uncountedTools, unnamedService,
+		sampledTraces, callsWithoutTokens, unknownScale, chatsNotEnabled, unreadConversation, noUser, unreadUser, sharedConversation,
+		connectionTurn, severalMessages, answersWithoutMessages, strayHandover, unlistedHandoverTool, missingParent,
+	} {
+		require.Regexp(t, `^service .*\w$`, w.Problem, w)
+		require.Regexp(t, `^[a-z].*\w$`, w.Remedy, w)
+	}
+}

@@ -83,3 +83,12 @@ func TestStoredFormat(t *testing.T) {
 	golden.File(t, "testdata/summary.json", header["Bot-Trace-Summary"][0]+"\n")
 	require.Equal(t, "bot.events.shop._traces._summary", Subject("bot.events", "shop"))
 }
+
+func TestOneChatAtEachOfTwoReadersIsALowerBound(t *testing.T) {
+	one := Summary{Counts: Counts{Chats: 1}}
+	require.Equal(t, Counts{Chats: 1, LowerBound: true}, merge([]Summary{one, one}).Counts)
+}
+
+func TestServiceNameIsOneTokenOfTheSubject(t *testing.T) {
+	require.Len(t, strings.Split(Subject("events", "shop.eu"), "."), 4)
+}

@@ -237,3 +237,10 @@ func TestInspectionIsLimitedPerFlushExceptInFiles(t *testing.T) {
 	s.Received(spans, span.Path{}, true)
 	require.Equal(t, tracesummary.ChatsEnabled, s.Reports()[0].ChatMode)
 }
+
+func TestSideWorkOfAnotherServicesTurnKeepsEarlierFailures(t *testing.T) {
+	s := newSimulation(t)
+	s.send(shopChats, call, request("", parent("bot.id=bank "+goodTurn.attributes+" "+call.attributes), call))
+	s.wait(warningDeadline)
+	require.Equal(t, "x", history(s.services["shop"], tracesummary.CallOutsideTurn))
+}

@@ -1,6 +1,7 @@
 package prices
 
 import (
+	"errors"
 	"fmt"
 	"log/slog"
 	"os"
@@ -143,4 +144,16 @@ func TestWarningsCountAndNameTheAffectedModels(t *testing.T) {
 		"3 of 8 models have a price that is null or has a misspelled name: e, f, g. Calls that need such a price are counted without " +
 			"a cost. For e, output_cost_per_token is null; set it to a price, or to 0 if the tokens are free",
 	}, list.Warnings())
+}
+
+func TestTrailingCommaMayPrecedeAnyWhitespace(t *testing.T) {
+	require.Equal(t, "[1  \t\r\n]", string(blankTrailingCommas([]byte("[1, \t\r\n]"))))
+}
+
+func TestCorruptArchiveIsReportedWithItsPathAndCause(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "prices.json.gz")
+	require.NoError(t, os.WriteFile(path, []byte("\x1f\x8b\x08\x00"), 0o600))
+	_, err := Open(path, slog.New(slog.DiscardHandler))
+	require.ErrorContains(t, err, "read price list "+path+": ")
+	require.Error(t, errors.Unwrap(err))
 }

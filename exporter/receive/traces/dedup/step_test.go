@@ -102,3 +102,15 @@ func TestMissingParentRemembersTwiceAsManyCallsAsOtherSpans(t *testing.T) {
 		require.Len(t, d.current.descendants[1], want)
 	}
 }
+
+func TestCallThatArrivesAfterItsRecordIsNotCountedAgain(t *testing.T) {
+	for rotations := range 2 {
+		var d Deduplicator
+		send(t, &d, AlreadyStored, testSpan{"a/2", 100, 101, usageRecord})
+		for range rotations {
+			d.current.spans = nil
+			d.rotate()
+		}
+		require.False(t, send(t, &d, AlreadyStored, testSpan{"a/1", 0, 100, chatCall}).HasOwnEvent(), rotations)
+	}
+}

@@ -96,3 +96,22 @@ func TestLogRecordFallsBackToObservedTime(t *testing.T) {
 	}
 	require.Len(t, ids, 2)
 }
+
+func TestInvalidJSONFieldLeavesTheOtherFields(t *testing.T) {
+	spans, err := ReadAll(spantest.JSONRequest("", "sdk", `"name": "reply", "kind": {}`), true)
+	require.NoError(t, err)
+	require.Equal(t, "reply", spans[0].Name())
+}
+
+// A retry may reach a receiver of another version, which must derive the same ID.
+func TestLogRecordHasAStableID(t *testing.T) {
+	request := `{"resourceLogs": [{"scopeLogs": [{"logRecords": [{"eventName": "gen_ai.evaluation.result", "timeUnixNano": "5",
+		"traceId": "0af7651916cd43dd8448eb211c80319c", "spanId": "0000000000000001",` +
+		spantest.JSONAttributes("gen_ai.evaluation.name", "tone") + "}]}]}]}"
+	var id string
+	require.NoError(t, ReadEvaluations(strings.NewReader(request), true, func(s *Span) error {
+		id = s.ID()
+		return nil
+	}))
+	require.Equal(t, "0af7651916cd43dd8448eb211c80319c/2ebd1d9d48e70816", id)
+}

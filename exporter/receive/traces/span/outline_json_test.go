@@ -144,3 +144,8 @@ func FuzzOutline(f *testing.F) {
 		require.Equal(t, want.userMessages, got.userMessages)
 	})
 }
+
+func TestOutlineKeepsMembersAfterEscapesAndNestedValues(t *testing.T) {
+	const members = `"a":"\",}\\","b":[{"c":1},2],"d":3}`
+	require.Equal(t, `{"bot.messages":{},`+members, outlineJSON(strings.NewReader("{"+members), 100))
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -258,4 +259,29 @@ func TestEveryMessageFormatYieldsItsRolesAndTools(t *testing.T) {
 			require.Equal(t, c.want, scanMessages(text), text)
 		}
 	}
+}
+
+func TestNestedTokenDetailsAreRead(t *testing.T) {
+	for attribute, usage := range map[string]string{
+		"langfuse.observation.usage_details": `{"prompt_tokens_details":{"audio_tokens":5},"completion_tokens_details":{"audio_tokens":3}}`,
+		"langsmith.metadata.usage_metadata":  `{"input_token_details":{"audio":5},"output_token_details":{"audio":3}}`,
+	} {
+		require.Equal(t, PricingDetails{AudioInput: 5, AudioOutput: 3}, PricingOf(classified(t, chatCall(attrMap{attribute: usage}))), attribute)
+	}
+}
+
+func TestScoreWithoutATraceIsASessionScore(t *testing.T) {
+	for target, want := range map[string]bool{"sessionId": true, "traceId": false} {
+		score, err := DecodeScore(fmt.Appendf(nil, `{%q:"a","name":"tone","value":1}`, target), time.Unix(1, 0))
+		require.NoError(t, err)
+		require.Equal(t, want, score.IsSessionScore(), target)
+		require.Equal(t, !want, score.IsTraceScore(), target)
+	}
+}
+
+func TestNestedCacheAndReasoningTokensArePartOfTheCounts(t *testing.T) {
+	const usage = `{"input":90,"output":20,"input_tokens_details":{"cached_tokens":7,"cache_write_tokens":5},` +
+		`"output_tokens_details":{"reasoning_tokens":3}}`
+	s := classified(t, chatCall(attrMap{"langfuse.observation.usage_details": usage}))
+	require.Equal(t, event.Tokens{Input: 90, Output: 20, CacheRead: 7, CacheWrite: 5, Reasoning: 3}, UsageOf(s))
 }

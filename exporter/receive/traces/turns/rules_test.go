@@ -2,6 +2,7 @@ package turns
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -62,5 +63,22 @@ func TestCallsThatEndWithinASecondShareTheirOutput(t *testing.T) {
 		got := c.first
 		got.add(c.next)
 		require.Equal(t, c.want, got, c)
+	}
+}
+
+func TestAgentAdoptsTheConversationOfItsCallAndTheToolBesideIt(t *testing.T) {
+	done := complete(NewAssembler(), testSpan{"sdk/1", 0, 900, agentRun}, testSpan{"sdk/2<1", 100, 200, spantest.Merged(inChat, llmCall)},
+		testSpan{"sdk/3", 300, 400, toolCall}, testSpan{"sdk/4", 500, 600, toolCall.With("bot.id", "bank")})
+	require.Equal(t, 900*time.Millisecond, done.Turns()[0].Duration)
+	require.Same(t, done.Exchanges[0].Turn, done.Steps[2].Turn())
+	require.Nil(t, done.Steps[3].Turn(), "the tool belongs to another bot")
+}
+
+func TestBackgroundReplyPrefersItsOwnConversationToTheIDOfItsRequest(t *testing.T) {
+	for want, call := range map[string]attrMap{"hook": llmCall, "c": spantest.Merged(inChat, llmCall)} {
+		a := NewAssembler()
+		complete(a, testSpan{"http/1", 0, 9, post.With("chat_id", "hook")})
+		done := complete(a, testSpan{"app/2<1", 10, 900, nil}, testSpan{"sdk/3<2", 20, 800, call})
+		require.Equal(t, want, done.Turns()[0].Conversation)
 	}
 }
