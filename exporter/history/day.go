@@ -185,7 +185,8 @@ func (s *Stalls) Observe(f *session.Fact) {
 		return
 	}
 	last := len(*s) - 1
-	if last < 0 || f.Stored > (*s)[last].To && len(*s) < maxStalls {
+	isNew := last < 0 || f.Stored > (*s)[last].To
+	if isNew && len(*s) < maxStalls {
 		*s = append(*s, Range{f.Stored, f.Clock})
 		return
 	}

@@ -31,7 +31,8 @@ func (f *Fill) finish(until int64) {
 		return
 	}
 	r := f.recorder
-	f.done, r.finished = true, r.Unstored(until)
+	f.done = true
+	r.finished = r.Unstored(until)
 	r.set.OnClock(nil)
 	r.set.OnFact(nil)
 }

@@ -67,7 +67,8 @@ func groupByCell(points []Point) (cells [][]Point) {
 	size := 0
 	for i := range buckets {
 		size += buckets[i].end
-		buckets[i].start, buckets[i].end = size, size
+		buckets[i].start = size
+		buckets[i].end = size
 	}
 	grouped := make([]Point, len(points))
 	for i, p := range points { // a Recorder appends in the order of time, so filling backward leaves little to sort

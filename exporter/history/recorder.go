@@ -106,7 +106,8 @@ func (r *Recorder) Advance(next int64) {
 		return
 	}
 	clock := r.set.Clock()
-	hasGap := clock == 0 || r.interrupted && next-clock > int64(Resolution)
+	lostAStep := r.interrupted && next-clock > int64(Resolution)
+	hasGap := clock == 0 || lostAStep
 	r.interrupted = false
 	switch {
 	case r.day == nil && hasGap:
@@ -269,8 +270,11 @@ func (r *Recorder) clone() *Recorder {
 	c.finished = slices.Clone(r.finished)
 	if r.day != nil {
 		d := *r.day
-		d.Series, d.Changes, d.Stalls = slices.Clip(d.Series), slices.Clip(d.Changes), slices.Clone(d.Stalls)
-		c.day, c.metrics = &d, r.metrics.clone()
+		d.Series = slices.Clip(d.Series)
+		d.Changes = slices.Clip(d.Changes)
+		d.Stalls = slices.Clone(d.Stalls)
+		c.day = &d
+		c.metrics = r.metrics.clone()
 	}
 	return &c
 }

@@ -58,7 +58,8 @@ func (b *books) addBadlyRated(p Pair, cameBack bool, at, chats int64) {
 
 // evaluate stores all values in a Result that already describes its input. All snapshots must have been taken.
 func (b *books) evaluate(result *Result) {
-	result.Summary, result.Tables = result.ofSameInput(), result.ofSameInput()
+	result.Summary = result.ofSameInput()
+	result.Tables = result.ofSameInput()
 	result.Summary.BadlyRated = b.badlyRated
 	for i, to := range []*Result{result, result.Summary, result.Tables} {
 		b.ledgers[i].evaluateAll(to)

@@ -139,7 +139,8 @@ func (m *builder) addRows(row Row, kpi int, groups []string, item string) {
 		}
 		for i, s := range m.spans {
 			row.Group = m.groupColumns(s, splitLabels(group, len(m.query.By)))
-			row.Value, row.Previous = number(len(m.spans)+i), number(i)
+			row.Value = number(len(m.spans) + i)
+			row.Previous = number(i)
 			if m.startsWithFile() || !m.comparable(s, m.query.Spans[i]) || m.result.expired.isPartial(k, m.query.Spans[i], m.window) {
 				row.Previous = math.NaN()
 			}

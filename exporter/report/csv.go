@@ -52,7 +52,10 @@ const sampledLines = 200
 func (s *Sheet) decimalsStartLate(column func(Row) float64) bool {
 	first := slices.IndexFunc(s.Rows, func(r Row) bool {
 		text := formatPlain(column(r))
-		return text != "" && r.Unit != collectors.UnitCount || strings.Contains(text, ".")
+		if r.Unit == collectors.UnitCount {
+			return strings.Contains(text, ".")
+		}
+		return text != ""
 	})
 	return first >= sampledLines-1 // the header is one of the lines
 }

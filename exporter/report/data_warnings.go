@@ -42,13 +42,14 @@ func (r *Report) lateStart() timetext.TimeRange {
 }
 
 func (r *Report) lateStartNote() string {
-	a := r.result
-	switch missing := r.lateStart(); {
-	case missing.Length() == 0 || a.expired != nil && a.expired.filled == nil: // see expiryNote
+	missing := r.lateStart()
+	inExpiryNote := r.result.expired != nil && r.result.expired.filled == nil
+	switch {
+	case missing.Length() == 0 || inExpiryNote:
 		return ""
-	case a.Estimated:
+	case r.result.Estimated:
 		return "Prometheus has no data before " + r.moment(missing.To) + ". " + partialPeriod
-	case a.fromHistory:
+	case r.result.fromHistory:
 		return "The exporter's history starts on " + r.moment(missing.To) + ". " + partialPeriod
 	default:
 		return "The stream starts on " + r.moment(missing.To) + ". " + partialPeriod

@@ -54,7 +54,10 @@ func (r *Report) countedNothing(m *collectors.Module) bool {
 			return false
 		}
 	}
-	return hasRows || len(m.KPIs) > 0 && slices.ContainsFunc(m.Signals, func(s collectors.Signal) bool { return m.KPIs[0].Needs(&s) })
+	if hasRows {
+		return true
+	}
+	return len(m.KPIs) > 0 && slices.ContainsFunc(m.Signals, func(s collectors.Signal) bool { return m.KPIs[0].Needs(&s) })
 }
 
 // showsEvents reports whether a row of the module's KPI k proves that the module has counted events.

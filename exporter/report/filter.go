@@ -15,7 +15,9 @@ import (
 type Pair struct{ Bot, Channel string }
 
 func (f Pair) matches(p Pair) bool {
-	return (f.Bot == "" || f.Bot == p.Bot) && (f.Channel == "" || f.Channel == p.Channel)
+	botMatches := f.Bot == "" || f.Bot == p.Bot
+	channelMatches := f.Channel == "" || f.Channel == p.Channel
+	return botMatches && channelMatches
 }
 
 // pairsOf returns the bots and channels that the families have series for.

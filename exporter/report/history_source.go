@@ -43,7 +43,9 @@ func (h *History) Suits(p Period) bool {
 		return true
 	}
 	// Nobody has chosen the exact times of a period such as the last seven days.
-	return p.endsNow && (p.startMoves || isOnStep(p.From)) && gapTolerance(p.TimeRange) >= history.Resolution/2
+	mayRoundStart := p.startMoves || isOnStep(p.From)
+	roundingIsNegligible := gapTolerance(p.TimeRange) >= history.Resolution/2
+	return p.endsNow && mayRoundStart && roundingIsNegligible
 }
 
 // countsUsers reports whether all days of s were recorded in the time zone of s.

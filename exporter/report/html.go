@@ -68,6 +68,7 @@ func (r *Report) page(controls *controlsView) pageData {
 	b := newPageBuilder(r, controls)
 	p := pageData{Title: r.title(), Subtitle: r.comparisonNote(), Controls: controls, Warnings: r.result.Warnings, About: r.result.About}
 	p.Overview = b.overview()
-	p.Sections, p.Notes = b.sections(), b.notes()
+	p.Sections = b.sections()
+	p.Notes = b.notes()
 	return p
 }

@@ -58,7 +58,8 @@ func newLedger(families []metric.Family, q *Query) *ledger {
 			l.aggregators = append(l.aggregators, t)
 		}
 	}
-	l.boundaries, l.listBoundaries = boundariesOf(q.Spans), boundariesOf(q.tableSpans())
+	l.boundaries = boundariesOf(q.Spans)
+	l.listBoundaries = boundariesOf(q.tableSpans())
 	return l
 }
 
@@ -165,7 +166,8 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 		v, ok := l.sum(part, group, from, to)
 		if whole != nil {
 			n, known := l.sum(whole, group, from, to)
-			if !known || n <= 0 || !ok && !k.MissingIsZero {
+			hasNumerator := ok || k.MissingIsZero
+			if !known || n <= 0 || !hasNumerator {
 				continue
 			}
 			v /= n

@@ -46,7 +46,8 @@ func (m *builder) items(kpi int) []item {
 	}
 	var list []item
 	for _, i := range all {
-		if i.total > 0 || !k.FreeForm() || i.current && k.Denominator.Series != nil {
+		hasRatio := i.current && k.Denominator.Series != nil
+		if i.total > 0 || !k.FreeForm() || hasRatio {
 			slices.Sort(i.groups)
 			list = append(list, *i)
 		}

@@ -73,7 +73,8 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	}
 	p.perBot.result = m.result.Summary
 	if p.perBot.result != nil {
-		m.perBot, m.bots = p.perBot.botRows(), p.perBot.groups
+		m.perBot = p.perBot.botRows()
+		m.bots = p.perBot.groups
 	}
 	if !o.Detailed {
 		m.result.firing = nil // only detailed reports show when each alert started
@@ -137,7 +138,9 @@ func (p *plan) build(offer Offer) {
 	o.By = p.perBot.By
 	p.perBot.buildQuery(o, []*collectors.Module{summaryKPIs(p.shown, o.Value)})
 	p.perBot.query.BadlyRated = o.Value.Amount > 0
-	m.query.Tables, m.query.Summary, m.query.adapt = &p.tables.query, &p.perBot.query, p.build
+	m.query.Tables = &p.tables.query
+	m.query.Summary = &p.perBot.query
+	m.query.adapt = p.build
 }
 
 type builder struct {

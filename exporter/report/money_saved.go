@@ -81,7 +81,8 @@ func (r *Report) moneySaved() Table {
 	chats := r.totals(collectors.ChatsWithoutRecontact)[""]
 	costs := r.totals(collectors.Cost)
 	own := r.value.Currency
-	maps.DeleteFunc(costs, func(_ string, v periodValues) bool { return v[1] == 0 && (missing || v[0] == 0) })
+	showsOnlyZeros := func(v periodValues) bool { return v[1] == 0 && (missing || v[0] == 0) }
+	maps.DeleteFunc(costs, func(_ string, v periodValues) bool { return showsOnlyZeros(v) })
 	currencies := slices.Sorted(maps.Keys(costs))
 	foreign := slices.DeleteFunc(slices.Clone(currencies), func(c string) bool { return c == own })
 
@@ -89,7 +90,8 @@ func (r *Report) moneySaved() Table {
 	badlyRated := periodValues{}
 	for i, bad := range r.result.Summary.BadlyRated {
 		// A chat whose user came back has already been subtracted as a repeat contact.
-		counted[i], badlyRated[i] = max(0, chats[i]-bad.Closed+bad.CameBack), bad.Closed
+		counted[i] = max(0, chats[i]-bad.Closed+bad.CameBack)
+		badlyRated[i] = bad.Closed
 	}
 	var net periodValues
 	for i := range net {
@@ -110,7 +112,8 @@ func (r *Report) moneySaved() Table {
 		name   string
 		values periodValues
 	}{{collectors.UnpricedCalls.Name, r.totals(collectors.UnpricedCalls)[""]}, {"Badly rated chats (not counted)", badlyRated}} {
-		if line.values[1] > 0 || !missing && line.values[0] > 0 {
+		showsPrevious := !missing && line.values[0] > 0
+		if line.values[1] > 0 || showsPrevious {
 			add(line.name, collectors.UnitCount, line.values)
 		}
 	}

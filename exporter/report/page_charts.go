@@ -60,7 +60,8 @@ func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float6
 	for i, v := range row.ChartValues {
 		span := r.ChartSpans[i]
 		overlaps := func(s timetext.TimeRange) bool { return s.From.Before(span.To) && !s.To.Before(span.From) }
-		if !isKnown(v) || v == 0 && r.result.Coverage != nil && !slices.ContainsFunc(r.result.Coverage, overlaps) {
+		isFalseZero := v == 0 && r.result.Coverage != nil && !slices.ContainsFunc(r.result.Coverage, overlaps)
+		if !isKnown(v) || isFalseZero {
 			values = append(values, math.NaN())
 			continue
 		}
@@ -69,7 +70,8 @@ func (r *Report) chartValues(row *Row) (values []float64, lowest, highest float6
 		highest = max(highest, v)
 		known++
 	}
-	if known < 2 || lowest == 0 && highest == 0 {
+	allZero := lowest == 0 && highest == 0
+	if known < 2 || allZero {
 		return nil, 0, 0
 	}
 	return values, lowest, highest
@@ -83,7 +85,8 @@ func (r *Report) chart(row *Row) *chart {
 	if values == nil {
 		return nil
 	}
-	c := &chart{Title: row.KPI, Bars: !row.rolling && (row.Unit == collectors.UnitCount || row.Unit == collectors.UnitMoney)}
+	isTotal := row.Unit == collectors.UnitCount || row.Unit == collectors.UnitMoney
+	c := &chart{Title: row.KPI, Bars: isTotal && !row.rolling}
 	c.Description = fmt.Sprintf("%s by %s. The lowest value is %s (%s), and the highest is %s (%s).", row.KPI, r.chartStep,
 		FormatValue(row.Unit, lowest), r.stepName(slices.Index(values, lowest)),
 		FormatValue(row.Unit, highest), r.stepName(slices.Index(values, highest)))
@@ -112,7 +115,8 @@ func (r *Report) chart(row *Row) *chart {
 		p := chartPoint{Left: x(at), Width: roundToTenth(width), BarLeft: x(at + 0.15), BarWidth: math.Round(70*width) / 100,
 			X: x(at + 0.5), Known: isKnown(v), Incomplete: r.isIncomplete(i), Tooltip: r.stepText(row.Unit, i, v)}
 		if p.Known {
-			p.Y, p.Height = y(v), roundToTenth(plotBottom-y(v))
+			p.Y = y(v)
+			p.Height = roundToTenth(plotBottom - y(v))
 		}
 		if !c.Bars && p.Known && i > 0 && c.Steps[i-1].Known {
 			c.Segments = append(c.Segments, segment{c.Steps[i-1], p})

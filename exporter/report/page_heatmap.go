@@ -32,8 +32,8 @@ type heatmapCell struct {
 
 // inHeatmap reports whether the heatmap shows the list to which the row belongs.
 func (b *pageBuilder) inHeatmap(row *Row) bool {
-	return b.traffic != nil && len(b.By) == 0 &&
-		(row.KPI == collectors.MessagesByHour.Name || row.KPI == collectors.MessagesByWeekday.Name)
+	isTraffic := row.KPI == collectors.MessagesByHour.Name || row.KPI == collectors.MessagesByWeekday.Name
+	return isTraffic && b.traffic != nil && len(b.By) == 0
 }
 
 func newHeatmap(w *weeklyTraffic) *heatmap {

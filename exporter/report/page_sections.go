@@ -165,7 +165,8 @@ func (b *pageBuilder) figures(rows []Row) []figure {
 		list[0].Note = k.Remark
 	}
 	if len(rows) == 1 && rows[0].unknown() {
-		list[0].Hint, list[0].Note = "", rows[0].description
+		list[0].Hint = ""
+		list[0].Note = rows[0].description
 	}
 	return list
 }

@@ -13,6 +13,9 @@ const (
 	longestBar  = 90  // percent of a cell, so that a bar does not touch the adjacent column
 	visibleRows = 6   // the rows that a long table shows until it is expanded
 	maxListRows = 200 // the rows that a table has at most, which limits the size of the page
+
+	maxNarrowColumns = 4 // see tableView.Width
+	maxWideColumns   = 6
 )
 
 // tableView is the input of the template "table".
@@ -47,9 +50,9 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 	v := tableView{ID: "table-" + strconv.Itoa(b.tables), Title: t.Title, Columns: t.Columns, Sortable: len(rows) > 1 && !t.fixedOrder,
 		Note: strings.TrimSpace(t.Note + " " + truncationNote("first rows", len(rows), len(t.Rows)))}
 	switch {
-	case len(t.Columns) > 6:
+	case len(t.Columns) > maxWideColumns:
 		v.Width = "full"
-	case len(t.Columns) > 4:
+	case len(t.Columns) > maxNarrowColumns:
 		v.Width = "wide"
 	}
 	largest := make([]float64, len(t.Columns))

@@ -43,7 +43,11 @@ func parseRelative(text string, now time.Time) (timetext.TimeRange, bool) {
 	sign := ""
 	for steps != "" {
 		m := operation.FindStringSubmatch(steps)
-		if len(m) == 0 || m[1] == "" && (m[2] == "" || sign == "" || sign == "/") {
+		if m == nil {
+			return span, false
+		}
+		continuesShift := m[2] != "" && (sign == "+" || sign == "-")
+		if m[1] == "" && !continuesShift {
 			return span, false
 		}
 		steps = steps[len(m[0]):]

@@ -96,7 +96,8 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 	if p.To.After(now) {
 		p.To = now
 	}
-	p.endsNow = to == "" || last.To.After(now) || last.To.Equal(now) && movesWithTheClock(to, now)
+	toMeansNow := last.To.Equal(now) && movesWithTheClock(to, now)
+	p.endsNow = to == "" || last.To.After(now) || toMeansNow
 	p.startMoves = movesWithTheClock(from, now)
 	switch {
 	case !p.From.Before(now):

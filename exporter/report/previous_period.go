@@ -19,7 +19,11 @@ func (p Period) Previous(s timetext.TimeRange) timetext.TimeRange {
 func (p Period) unroundedPrevious(s timetext.TimeRange) timetext.TimeRange {
 	b := timetext.TimeRange{From: p.shiftBack(s.From), To: p.shiftBack(s.To)}
 	isMonthStart := func(t time.Time) bool { return t.Equal(startOf(t, Month)) }
-	if !p.wholeMonths() || s.From.Equal(p.From) && s.To.Equal(p.To) || isMonthStart(s.From) && isMonthStart(s.To) {
+	isWholePeriod := s.From.Equal(p.From) && s.To.Equal(p.To)
+	if !p.wholeMonths() || isWholePeriod {
+		return b
+	}
+	if isMonthStart(s.From) && isMonthStart(s.To) {
 		return b
 	}
 	last := startOf(s.To, Day)

@@ -71,7 +71,8 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 			return nil, err
 		}
 	}
-	a.Summary, a.Tables = a.ofSameInput(), a.ofSameInput()
+	a.Summary = a.ofSameInput()
+	a.Tables = a.ofSameInput()
 	if err := p.queryAll(ctx, writer, q, a); err != nil {
 		return nil, err
 	}

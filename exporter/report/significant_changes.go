@@ -88,7 +88,8 @@ func (k *kpiByBot) improvement(row, sample *Row) float64 {
 // only by bot, so a row of another grouping is not tested.
 func (r *Report) testOf(row *Row) *kpiByBot {
 	i := slices.IndexFunc(r.perBot, func(k kpiByBot) bool { return k.Name == row.KPI && k.samples != nil })
-	if i < 0 || row.Item != "" || len(r.By) > 0 && !slices.Equal(r.By, []string{metric.Bot.Name}) {
+	knowsSamples := len(r.By) == 0 || slices.Equal(r.By, []string{metric.Bot.Name})
+	if i < 0 || row.Item != "" || !knowsSamples {
 		return nil
 	}
 	return &r.perBot[i]
@@ -148,7 +149,8 @@ func (r *Report) changesOf(k *kpiByBot) (list []change) {
 		row := &k.rows[i]
 		sample := k.sampleOf(row)
 		// The evaluators beyond the limit share one item, whose average also moves when their mix changes.
-		if sample == nil || row.Item != "" && row.Item == k.ItemName([]string{metric.Other}) {
+		isOther := row.Item != "" && row.Item == k.ItemName([]string{metric.Other})
+		if sample == nil || isOther {
 			continue
 		}
 		significance := k.improvement(row, sample)
@@ -217,9 +219,11 @@ func (r *Report) worstStep(k *kpiByBot, row, sample *Row) (worst *change) {
 			continue
 		}
 		step, stepSample := *row, *sample
-		step.Value, stepSample.Value = v, n
+		step.Value = v
+		stepSample.Value = n
 		if math.IsNaN(row.Previous) {
-			step.Previous, stepSample.Previous = sum/total, total
+			step.Previous = sum / total
+			stepSample.Previous = total
 		}
 		sum += v * n
 		total += n

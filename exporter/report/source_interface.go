@@ -111,7 +111,7 @@ type Result struct {
 	values          map[cell]float64
 }
 
-// ofSameInput returns a Result without values that describes the same input as a.
+// ofSameInput returns a Result without values that describes the same input.
 func (a *Result) ofSameInput() *Result {
 	return &Result{Coverage: a.Coverage, Pairs: a.Pairs, file: a.file, expired: a.expired, fromHistory: a.fromHistory, windows: a.windows}
 }
@@ -165,9 +165,11 @@ func (a *Result) gap(s timetext.TimeRange) (gap timetext.TimeRange, ok bool) {
 			gap.To = a.Coverage[i].From
 		}
 		endless := gap.To.IsZero()
-		begin := (i == 0 || !gap.From.After(s.From)) && (endless || gap.To.Sub(s.From) > gapTolerance(s))
-		end := (endless || !gap.To.Before(s.To)) && s.To.Sub(gap.From) > gapTolerance(s)
-		if begin || end {
+		opensBefore := i == 0 || !gap.From.After(s.From)
+		closesAfter := endless || !gap.To.Before(s.To)
+		hidesStart := opensBefore && (endless || gap.To.Sub(s.From) > gapTolerance(s))
+		hidesEnd := closesAfter && s.To.Sub(gap.From) > gapTolerance(s)
+		if hidesStart || hidesEnd {
 			return gap, true
 		}
 	}

@@ -47,5 +47,6 @@ type storedHistograms struct{ *storedFamily }
 func (f storedHistograms) Count(i int) uint64 { return uint64(f.values[i].Count()) }
 
 func (f storedHistograms) Read(i int, h *metric.HistogramValue) {
-	h.Count, h.Sum = f.Count(i), f.values[i].Number()
+	h.Count = f.Count(i)
+	h.Sum = f.values[i].Number()
 }

@@ -199,7 +199,9 @@ func (g *grid) heatmap() *[7][24]float64 {
 	var h [7][24]float64
 	for _, row := range g.rows {
 		values := splitLabels(row.item, len(g.labels))
-		if day, hour := slices.Index(g.labels[0].Values, values[0]), slices.Index(g.labels[1].Values, values[1]); day >= 0 && hour >= 0 {
+		day := slices.Index(g.labels[0].Values, values[0])
+		hour := slices.Index(g.labels[1].Values, values[1])
+		if day >= 0 && hour >= 0 {
 			h[day][hour] = row.values[0]
 		}
 	}

@@ -153,7 +153,8 @@ func (r *Report) explainUnknown(k *collectors.KPI, rows []Row) {
 	case len(rows) == 0:
 		return
 	case allUnknown:
-		rows[0].description, note = "", "Unknown, because "+log.reason(missing...)+"."+log.advice(missing...)
+		rows[0].description = ""
+		note = "Unknown, because " + log.reason(missing...) + "." + log.advice(missing...)
 	case missing != nil:
 		note = "The value is unknown where " + log.reason(missing...) + "." + log.advice(missing...)
 	case k.Name == collectors.Containment.Name:

@@ -78,7 +78,8 @@ func (c *userCounter) indexOf(g history.Group) int {
 // add adds a visit that was recorded at the given stream time.
 func (c *userCounter) add(group int, date, previous session.Date, recorded, users int64) {
 	for _, s := range c.spansOn(date) {
-		if previous >= s.first || s.end != 0 && recorded > s.end {
+		isAfterEnd := s.end != 0 && recorded > s.end
+		if previous >= s.first || isAfterEnd {
 			continue
 		}
 		for len(s.users) <= group {

@@ -27,7 +27,8 @@ func isWorstFirst(b collectors.Breakdown) bool { return b.Layout == collectors.W
 func (g *grid) totals() (sum, total float64) {
 	rate, cases := g.Ranking()
 	for _, r := range g.rows {
-		if v, n := r.values[rate], r.values[cases]; isKnown(v * n) {
+		v, n := r.values[rate], r.values[cases]
+		if isKnown(v * n) {
 			sum += v * n
 			total += n
 		}

@@ -168,7 +168,11 @@ func (s *Simulator) finishAIWork(c *chat) {
 	}
 	if d.chance(verifyShare) {
 		e := event.Event{Kind: event.EvaluationGiven, Evaluator: "resolution", Label: "unresolved"}
-		if good && d.chance(0.85) || !good && d.chance(0.3) {
+		passRate := 0.3
+		if good {
+			passRate = 0.85
+		}
+		if d.chance(passRate) {
 			e.Label = "resolved"
 		}
 		s.scheduleAIEvent(c, d.wait(120, 0.8), e)

@@ -106,9 +106,11 @@ func (s *Simulator) startChat(l *botChannel) int32 {
 		return index
 	}
 	user := l.users.pick(s.rng)
-	c.id, c.user = s.chatIDs.new(), l.users.ids.idFor(user)
+	c.id = s.chatIDs.new()
+	c.user = l.users.ids.idFor(user)
 	c.traits = l.users.traits(user)
-	c.language, c.timestamps = language(c.traits), s.habits.pickTimestamps()
+	c.language = language(c.traits)
+	c.timestamps = s.habits.pickTimestamps()
 	c.device = l.users.device(c.traits, devices[l.channel], deviceWeights[l.channel], s.rng)
 	c.usesUserAgent = c.traits>>55&1 != 0
 	c.lateDevice = l.channel != voice && s.chance(lateDeviceShare)

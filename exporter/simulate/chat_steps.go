@@ -19,7 +19,9 @@ func (s *Simulator) step(c *chat) int64 {
 		s.introduce(c)
 		return s.afterOpening(c)
 	case stepGreet:
-		e.Kind, e.Message, e.Proactive = event.MessageBot, s.messageIDs.new(), true
+		e.Kind = event.MessageBot
+		e.Message = s.messageIDs.new()
+		e.Proactive = true
 		if s.chance(0.45) {
 			return s.then(c, stepUserMessage, s.thinkTime(c))
 		}
@@ -29,7 +31,9 @@ func (s *Simulator) step(c *chat) int64 {
 	case stepUserMessage:
 		return s.userMessage(c)
 	case stepTriggerAgent:
-		e.Kind, e.Agent, e.Topic = event.AgentTriggered, c.topic.agent, c.topic.name()
+		e.Kind = event.AgentTriggered
+		e.Agent = c.topic.agent
+		e.Topic = c.topic.name()
 		s.startAgentRun(c)
 		return s.scheduleReply(c)
 	case stepReply:
@@ -41,7 +45,10 @@ func (s *Simulator) step(c *chat) int64 {
 	case stepEchoClick:
 		c.echo = true
 		c.turn++
-		e.Kind, e.Message, e.User, e.Input = event.MessageUser, s.messageIDs.new(), c.user, event.InputButton
+		e.Kind = event.MessageUser
+		e.Message = s.messageIDs.new()
+		e.User = c.user
+		e.Input = event.InputButton
 		return s.then(c, stepRequestHandover, s.wait(0.5, 0.4))
 	case stepRequestHandover:
 		return s.requestHandover(c)
@@ -64,7 +71,8 @@ func (s *Simulator) step(c *chat) int64 {
 	case stepSubmitSurvey, stepResubmitSurvey, stepLateSurvey:
 		return s.submitSurvey(c)
 	case stepEnd:
-		e.Kind, e.Resolved = event.ChatEnded, s.resolved(c)
+		e.Kind = event.ChatEnded
+		e.Resolved = s.resolved(c)
 		// Some unresolved chats are transferred to a more capable bot.
 		e.Transferred = c.replyFailed && !c.human && !e.Resolved && c.traits>>52&3 == 0
 		if c.turn > 0 && s.chance(farewellShare) {
@@ -72,13 +80,15 @@ func (s *Simulator) step(c *chat) int64 {
 		}
 		return s.afterLastEvent(c)
 	case stepFarewell:
-		e.Kind, e.Message = event.MessageBot, s.messageIDs.new()
+		e.Kind = event.MessageBot
+		e.Message = s.messageIDs.new()
 		return s.afterLastEvent(c)
 	case stepLateEvent:
 		return s.deliverLateEvent(c)
 	case stepStandaloneEvent:
 		keys := roles[c.botChannel.role].standalone
-		e.Kind, e.Key = event.Custom, keys[s.IntN(len(keys))]
+		e.Kind = event.Custom
+		e.Key = keys[s.IntN(len(keys))]
 		return chatOver
 	}
 	panic("BUG: step of a chat")
@@ -111,7 +121,9 @@ func (s *Simulator) afterOpening(c *chat) int64 {
 
 // startOutreach makes the bot write first. Most users do not reply, and the others reply slowly.
 func (s *Simulator) startOutreach(c *chat) int64 {
-	s.e.Kind, s.e.Message, s.e.Proactive = event.MessageBot, s.messageIDs.new(), true
+	s.e.Kind = event.MessageBot
+	s.e.Message = s.messageIDs.new()
+	s.e.Proactive = true
 	s.introduce(c)
 	if !s.chance(s.behavior(c.botChannel, s.currentTime()).ReplyShare) {
 		return s.leave(c, s.wait(1800, 0.5))
@@ -148,7 +160,9 @@ func (s *Simulator) latency(c *chat) int64 {
 
 func (s *Simulator) userMessage(c *chat) int64 {
 	e := &s.e
-	e.Kind, e.Message, e.User = event.MessageUser, s.messageIDs.new(), c.user
+	e.Kind = event.MessageUser
+	e.Message = s.messageIDs.new()
+	e.User = c.user
 	e.Input = c.input
 	c.input = event.InputText
 	if e.Input == event.InputText {
@@ -197,7 +211,9 @@ func (s *Simulator) scheduleReply(c *chat) int64 {
 
 func (s *Simulator) botReply(c *chat) int64 {
 	e := &s.e
-	e.Kind, e.Message, e.Agent = event.MessageBot, s.messageIDs.new(), c.topic.agent
+	e.Kind = event.MessageBot
+	e.Message = s.messageIDs.new()
+	e.Agent = c.topic.agent
 	if c.requested { // after a handover request, the bot replies only to confirm a support ticket
 		return s.finish(c, stepOfferSurvey)
 	}

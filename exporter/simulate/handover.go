@@ -83,7 +83,8 @@ func (s *Simulator) operatorMessage(c *chat) int64 {
 	if !c.human {
 		s.takeOver(c)
 	}
-	s.e.Kind, s.e.Message = event.MessageOperator, s.messageIDs.new()
+	s.e.Kind = event.MessageOperator
+	s.e.Message = s.messageIDs.new()
 	c.agentMessages--
 	switch {
 	case c.agentMessages <= 0:

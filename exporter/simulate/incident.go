@@ -76,7 +76,10 @@ func (s *Simulator) applyIncidents() bool {
 	if s.e.Kind == event.CSATSubmitted && s.during(wrongVotes) {
 		s.e.Score += s.e.Scale
 	}
-	return s.during(noTraffic) || s.e.Kind == event.MessageBot && !s.e.Proactive && s.during(silentBot)
+	if s.during(noTraffic) {
+		return true
+	}
+	return s.e.Kind == event.MessageBot && !s.e.Proactive && s.during(silentBot)
 }
 
 // unanswered schedules the next step of a user who got no reply. The user writes again if turns

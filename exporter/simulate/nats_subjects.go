@@ -41,7 +41,8 @@ func SubjectsLike(pattern string) (func(bot, channel string) string, error) {
 		for i, t := range out {
 			switch t {
 			case "*":
-				out[i], fill = fill[0], fill[1:]
+				out[i] = fill[0]
+				fill = fill[1:]
 			case ">":
 				out[i] = strings.Join(fill, ".")
 			}

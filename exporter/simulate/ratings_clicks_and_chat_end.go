@@ -188,7 +188,9 @@ func (s *Simulator) deliverLateEvent(c *chat) int64 {
 		s.e.Rating = event.Positive
 		s.e.Agent = *l.agent
 	} else {
-		s.e.Kind, s.e.Message, s.e.Input = event.MessageUser, s.messageIDs.new(), event.InputText
+		s.e.Kind = event.MessageUser
+		s.e.Message = s.messageIDs.new()
+		s.e.Input = event.InputText
 	}
 	return chatOver
 }

@@ -144,6 +144,7 @@ func newRole(standalone []string, topics ...topic) roleProfile {
 		r.weights = append(r.weights, topics[i].weight)
 		r.handoverWeights = append(r.handoverWeights, topics[i].weight*topics[i].handover)
 	}
-	r.weights, r.handoverWeights = weights(r.weights...), weights(r.handoverWeights...)
+	r.weights = weights(r.weights...)
+	r.handoverWeights = weights(r.handoverWeights...)
 	return r
 }

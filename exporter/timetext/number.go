@@ -54,7 +54,9 @@ func ScanNumber(text string) (Number, bool) {
 		}
 		return 0
 	}
-	if point > 19 || point == 19 && digit(0) == 9 { // The number might overflow.
+	const maxDigits = 19 // of an int64
+	mightOverflow := point == maxDigits && digit(0) == 9
+	if point > maxDigits || mightOverflow {
 		return n, false
 	}
 	for i := range point {

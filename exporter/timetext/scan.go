@@ -78,8 +78,10 @@ func fullYear(year int) int {
 	return 2000 + year
 }
 
+func isLeap(year int) bool { return year%4 == 0 && (year%100 != 0 || year%400 == 0) }
+
 func daysIn(month, year int) int {
-	if month == 2 && year%4 == 0 && (year%100 != 0 || year%400 == 0) {
+	if month == 2 && isLeap(year) {
 		return 29
 	}
 	return [...]int{31, 28, 31, 30, 31, 30, 31, 31, 30, 31, 30, 31}[month-1]
@@ -123,7 +125,10 @@ type scanner struct {
 func (s *scanner) isoPrefix() bool {
 	const length = len(time.DateTime)
 	t := s.rest
-	if len(t) < length || t[4] != '-' || t[7] != '-' || t[10] != 'T' && t[10] != ' ' || t[13] != ':' || t[16] != ':' || s.digitAt(length) {
+	if len(t) < length || t[4] != '-' || t[7] != '-' || t[13] != ':' || t[16] != ':' || s.digitAt(length) {
+		return false
+	}
+	if t[10] != 'T' && t[10] != ' ' {
 		return false
 	}
 	valid := true
@@ -150,7 +155,7 @@ func (s *scanner) next() bool {
 	switch c := s.rest[0]; {
 	case isDigit(c):
 		return s.number()
-	case s.HasClock && (c == '+' || c == '-') && s.digitAt(1) && (s.numbers == s.beforeClock || s.dateComplete()):
+	case (c == '+' || c == '-') && s.offsetFollows():
 		return s.offset()
 	case c == ' ' || c == ',' || c == '-' || c == '/' || c == '_' || c == '\t':
 	case c == '.':
@@ -160,7 +165,7 @@ func (s *scanner) next() bool {
 			return s.bracketedZone()
 		}
 	case c == ']' || c == ')' || c == '@' || c == '\'':
-	case (c == 'T' || c == 't' || c == ':') && s.digitAt(1) && s.dateComplete() && !s.HasClock: // Apache logs use a colon.
+	case s.atClockSeparator():
 	default:
 		r, size := utf8.DecodeRuneInString(s.rest)
 		if unicode.IsLetter(r) {
@@ -171,6 +176,19 @@ func (s *scanner) next() bool {
 	}
 	s.rest = s.rest[1:]
 	return true
+}
+
+// offsetFollows reports whether the sign at the start of s.rest belongs to an offset rather than to a date.
+func (s *scanner) offsetFollows() bool {
+	withinDate := s.numbers != s.beforeClock && !s.dateComplete()
+	return s.HasClock && s.digitAt(1) && !withinDate
+}
+
+// atClockSeparator reports whether s.rest starts with the character between a date and its time of day.
+func (s *scanner) atClockSeparator() bool {
+	c := s.rest[0]
+	isSeparator := c == 'T' || c == 't' || c == ':' // Apache logs use a colon.
+	return isSeparator && s.digitAt(1) && s.dateComplete() && !s.HasClock
 }
 
 func isDigit(c byte) bool { return c-'0' <= 9 }
@@ -197,7 +215,8 @@ func (s *scanner) digits(limit int) (value, width int) {
 }
 
 func (s *scanner) dateComplete() bool {
-	return s.numbers == 3 || s.numbers == 2 && s.month != 0 && !s.mar
+	hasMonthName := s.month != 0 && !s.mar
+	return s.numbers == 3 || s.numbers == 2 && hasMonthName
 }
 
 // number consumes a number of the date, a whole date such as 20261112, or the time of day.
@@ -212,7 +231,8 @@ func (s *scanner) number() bool {
 	case width <= 2 && s.accept(':'):
 		return s.clock(n, ':')
 	case !s.dateComplete():
-		s.Date[s.numbers], s.widths[s.numbers] = n, width
+		s.Date[s.numbers] = n
+		s.widths[s.numbers] = width
 		s.numbers++
 		return width <= 2 || width == 4
 	case width <= 2 && s.accept('.'):
@@ -322,7 +342,11 @@ func (s *scanner) finishDate() bool {
 		if !long[0] {
 			s.Order = Unknown
 		}
-		return s.numbers == 3 && !long[1] && (!long[2] || !long[0] && d[2] >= 100) && d[1] > 0
+		canEndWithYear := !long[0] && d[2] >= 100
+		if long[2] && !canEndWithYear {
+			return false
+		}
+		return s.numbers == 3 && !long[1] && d[1] > 0
 	case s.numbers == 1 && long[0]:
 		s.Date = [3]int{d[0], s.month, 0}
 		return d[0] > 0 && !s.HasClock

@@ -87,13 +87,15 @@ func (s *scanner) word() bool {
 		return s.HasClock
 	}
 	repeated := s.month != 0 && !s.mar
-	s.month, s.mar = meaning, s.month == 0 && s.numbers == 0 && string(lower) == "mar"
+	s.mar = s.month == 0 && s.numbers == 0 && string(lower) == "mar"
+	s.month = meaning
 	return !repeated
 }
 
 func (s *scanner) meridiem(pm bool) bool {
 	// Some programs add PM to a 24-hour time, which is redundant but clear.
-	ok := s.HasClock && !s.hasMeridiem && (pm || s.Clock < 13*time.Hour)
+	fitsClock := pm || s.Clock < 13*time.Hour
+	ok := s.HasClock && !s.hasMeridiem && fitsClock
 	s.hasMeridiem = true
 	switch {
 	case pm && s.Clock < 12*time.Hour:
@@ -123,5 +125,8 @@ func (s *scanner) zoneName(end int) bool {
 }
 
 func isAbbreviation(word string) bool {
-	return len(word) >= 2 && len(word) <= 5 && strings.Trim(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == "" || word == "ChST" // Guam
+	if word == "ChST" { // Guam
+		return true
+	}
+	return len(word) >= 2 && len(word) <= 5 && strings.Trim(word, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") == ""
 }

@@ -127,13 +127,17 @@ func (z *cachedZone) offset(wall int64) (int, Result) {
 	before, after := at(wall-day), at(wall+day)
 	if before == after {
 		start, end := time.Unix(wall, 0).In(z.location).ZoneBounds()
-		z.from, z.to, z.cached = start.Unix()+day, end.Unix()-day, at(wall)
+		z.from = start.Unix() + day
+		z.to = end.Unix() - day
+		z.cached = at(wall)
 		if end.IsZero() {
 			z.to = math.MaxInt64
 		}
 		return before, Exact
 	}
-	switch fitsBefore, fitsAfter := at(wall-int64(before)) == before, at(wall-int64(after)) == after; {
+	fitsBefore := at(wall-int64(before)) == before
+	fitsAfter := at(wall-int64(after)) == after
+	switch {
 	case fitsBefore && fitsAfter:
 		return before, Repeated
 	case fitsBefore:

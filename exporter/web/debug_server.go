@@ -43,7 +43,9 @@ func ListenLoopback(address string) (net.Listener, error) {
 	if err != nil {
 		return nil, err
 	}
-	if ip, err := netip.ParseAddr(host); host != "localhost" && (err != nil || !ip.IsLoopback()) {
+	ip, err := netip.ParseAddr(host)
+	isLoopbackIP := err == nil && ip.IsLoopback()
+	if host != "localhost" && !isLoopbackIP {
 		return nil, fmt.Errorf("%q is not a loopback address", address)
 	}
 	l, err := net.Listen("tcp", address)

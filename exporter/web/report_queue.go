@@ -121,7 +121,9 @@ type reportJob struct {
 
 func (j *reportJob) describeProgress() string {
 	const reloads = " This page reloads until the report is ready."
-	switch read, total := j.read.Load(), j.total.Load(); {
+	read := j.read.Load()
+	total := j.total.Load()
+	switch {
 	case !j.started.Load():
 		return "The exporter is finishing other reports first." + reloads
 	case total == 0:

@@ -122,7 +122,8 @@ func (r *Reporter) explain(ctx context.Context, err error) *ReportError {
 
 // renderReport renders a report in all formats, so that downloads need no second calculation.
 func renderReport(r *report.Report, c report.Controls) (reportResult, error) {
-	c.Bots, c.Channels = union(c.Bots, r.Bots), union(c.Channels, r.Channels)
+	c.Bots = union(c.Bots, r.Bots)
+	c.Channels = union(c.Channels, r.Channels)
 	result := reportResult{files: map[string][]byte{}, fileName: reportFileName(r.Period, c.Bot, c.Channel), end: r.Period.To}
 	if r.ShortenedPeriodNote() != "" { // the rest of the data can still arrive
 		result.end = time.Now()

@@ -135,7 +135,9 @@ func lastEvents(families []metric.Family, now time.Time) map[string]time.Time {
 	for _, f := range families {
 		if s, ok := f.(metric.Scalars); ok && f.Def() == collectors.LastEvent {
 			for i, seconds := range s.Read(nil, now.UnixNano()) {
-				if bot, at := f.Labels(nil, i)[0], time.Unix(int64(seconds), 0); seconds > 0 && at.After(last[bot]) {
+				bot := f.Labels(nil, i)[0]
+				at := time.Unix(int64(seconds), 0)
+				if seconds > 0 && at.After(last[bot]) {
 					last[bot] = at
 				}
 			}

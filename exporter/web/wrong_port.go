@@ -27,7 +27,8 @@ func describeReceiver(receiver *url.URL, r *http.Request) string {
 	if receiver == nil {
 		return "the receiver, which listens on port 4318 by default"
 	}
-	u, ip := *receiver, net.ParseIP(receiver.Hostname())
+	u := *receiver
+	ip := net.ParseIP(receiver.Hostname())
 	if ip.IsUnspecified() { // the receiver listens on all interfaces, so the host that the client used works for it too
 		u.Host = net.JoinHostPort(cmp.Or((&url.URL{Host: r.Host}).Hostname(), "localhost"), u.Port())
 	}
