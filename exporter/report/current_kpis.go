@@ -55,12 +55,12 @@ type currentSource struct {
 	now      time.Time
 }
 
-func (p currentSource) Read(_ context.Context, q *Query) (*Result, error) {
-	l := newLedger(p.families, q)
-	totals := l.read(p.now.UnixNano())
-	a := &Result{}
+func (s currentSource) Read(_ context.Context, q *Query) (*Result, error) {
+	l := newLedger(s.families, q)
+	totals := l.read(s.now.UnixNano())
+	result := &Result{}
 	for kpi := range q.KPIs {
-		l.evaluate(kpi, len(q.Spans)-1, nil, totals, a)
+		l.evaluate(kpi, len(q.Spans)-1, nil, totals, result)
 	}
-	return a, nil
+	return result, nil
 }

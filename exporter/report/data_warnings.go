@@ -107,23 +107,23 @@ func (r *Report) describeRanges(list []timetext.TimeRange) string {
 }
 
 // dataWarningRows returns the rows with which CSV and JSON say that the data of the period is incomplete.
-func (m *builder) dataWarningRows() (rows []Row) {
+func (b *builder) dataWarningRows() (rows []Row) {
 	add := func(name string, ranges []timetext.TimeRange) {
 		if ranges == nil {
 			return
 		}
-		group := m.groupColumns(m.Period.TimeRange, make([]string, len(m.query.By)))
+		group := b.groupColumns(b.Period.TimeRange, make([]string, len(b.query.By)))
 		rows = append(rows, Row{Module: "Warnings", KPI: name, Unit: collectors.UnitSeconds, Group: group,
 			Value: totalLength(ranges).Seconds(), Previous: math.NaN()})
 	}
-	missing := m.result.holes(m.Period.TimeRange)
-	if start := m.lateStart(); start.Length() > 0 {
+	missing := b.result.holes(b.Period.TimeRange)
+	if start := b.lateStart(); start.Length() > 0 {
 		missing = append(missing, start)
 	}
 	add("Time with missing data", missing)
-	stalls := m.stalls(m.Period.TimeRange)
+	stalls := b.stalls(b.Period.TimeRange)
 	for i := range stalls {
-		stalls[i] = m.Period.Overlap(stalls[i])
+		stalls[i] = b.Period.Overlap(stalls[i])
 	}
 	add("Time with a stalled clock", stalls)
 	return rows

@@ -42,14 +42,14 @@ var ErrNoEvents = errors.New("cannot create a report, because there are no event
 const seriesPerSegment = 50
 
 // Read implements Source. It answers q and the queries that q contains in one pass over the events.
-func (f *Events) Read(ctx context.Context, q *Query) (*Result, error) {
+func (e *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	// The limit on segments protects Prometheus. In a replay, segments from before the period would use it up.
-	cfg := f.Config
+	cfg := e.Config
 	cfg.MaxSegments = max(cfg.MaxSegments, cfg.MaxSeries/seriesPerSegment)
-	r := &replay{Events: f, q: q, set: collectors.New(cfg), result: &Result{SinglePass: f.SinglePass}, first: math.MaxInt64}
+	r := &replay{Events: e, q: q, set: collectors.New(cfg), result: &Result{SinglePass: e.SinglePass}, first: math.MaxInt64}
 	r.set.KeepRetiredSeries() // a period can include label values that were retired later
 	r.set.OnClock(r.start)
-	until, err := f.Run(ctx, r.set)
+	until, err := e.Run(ctx, r.set)
 	if err != nil {
 		return nil, err
 	}
@@ -59,12 +59,12 @@ func (f *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	if until.IsZero() {
 		until = time.Unix(0, r.set.Clock())
 	}
-	if f.ChatLog != nil {
+	if e.ChatLog != nil {
 		until = until.Add(time.Nanosecond) // a period that is shortened to end here must include the last event
 	}
 	r.finish()
 	r.result.First = time.Unix(0, r.first)
-	f.describeInput(r.set, until, r.result)
+	e.describeInput(r.set, until, r.result)
 	r.books.evaluate(r.result)
 	return r.result, nil
 }
@@ -145,24 +145,24 @@ func (r *replay) finish() {
 }
 
 // describeInput stores in the given Result what the events cover and what they lack.
-func (f *Events) describeInput(set *collectors.Set, until time.Time, a *Result) {
+func (e *Events) describeInput(set *collectors.Set, until time.Time, result *Result) {
 	for _, family := range set.Families() {
 		if family.Def() == collectors.Events {
-			a.Coverage = []timetext.TimeRange{{From: time.Unix(0, family.Start(0)), To: until}}
+			result.Coverage = []timetext.TimeRange{{From: time.Unix(0, family.Start(0)), To: until}}
 		}
 	}
-	a.Pairs = pairsOf(set.Families())
-	if f.FromFile || f.ChatLog != nil {
-		a.file = f.describeFile(set, a.Pairs)
+	result.Pairs = pairsOf(set.Families())
+	if e.FromFile || e.ChatLog != nil {
+		result.file = e.describeFile(set, result.Pairs)
 	}
-	if f.Expired != nil && f.Expired() {
-		a.expired = newExpiry(a.Coverage[0].From, &f.Config.Session)
+	if e.Expired != nil && e.Expired() {
+		result.expired = newExpiry(result.Coverage[0].From, &e.Config.Session)
 	}
-	a.userRetention = f.Config.Session.Retention
-	if f.Notes != nil {
-		a.About, a.Warnings = f.Notes()
+	result.userRetention = e.Config.Session.Retention
+	if e.Notes != nil {
+		result.About, result.Warnings = e.Notes()
 	}
-	if f.ChatLog != nil {
-		a.file.warnings = a.Warnings
+	if e.ChatLog != nil {
+		result.file.warnings = result.Warnings
 	}
 }

@@ -68,13 +68,13 @@ func (r *Report) expiredEvents() *collectors.Signal {
 }
 
 // explainShortHistory adds to the description of a KPI that it knows only some of the earlier visits.
-func (m *builder) explainShortHistory(k *collectors.KPI, rows []Row) {
+func (b *builder) explainShortHistory(k *collectors.KPI, rows []Row) {
 	if len(rows) == 0 || k.Lookback != collectors.EarlierVisits {
 		return
 	}
-	e := m.result.expired
-	if e.isPartial(k, m.spans[0], m.window) && !e.isWrong(k, m.spans[len(m.spans)-1], m.window) {
-		rows[0].description = strings.TrimSpace(rows[0].description + " Visits before " + m.oldestEvent() + " are not known.")
+	e := b.result.expired
+	if e.isPartial(k, b.spans[0], b.window) && !e.isWrong(k, b.spans[len(b.spans)-1], b.window) {
+		rows[0].description = strings.TrimSpace(rows[0].description + " Visits before " + b.oldestEvent() + " are not known.")
 	}
 }
 

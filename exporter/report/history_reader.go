@@ -179,44 +179,44 @@ func (r *historyReader) addVisitsAndRatings(day *history.Day) {
 
 // addNotes adds the information about a day that is not a count.
 func (r *historyReader) addNotes(day *history.Day) {
-	a := r.result
+	result := r.result
 	for _, release := range day.Releases {
-		a.addRelease(r.q, release.Bot, time.Unix(0, release.At))
+		result.addRelease(r.q, release.Bot, time.Unix(0, release.At))
 	}
-	a.stalls = append(a.stalls, day.Stalls...)
+	result.stalls = append(result.stalls, day.Stalls...)
 	if day.Overlaps(streamRange(r.q.Period)) && day.UsersSince > r.start+int64(history.Resolution) {
-		a.usersForgotten = time.Unix(0, day.UsersSince)
+		result.usersForgotten = time.Unix(0, day.UsersSince)
 	}
 	if day.KnownSince == 0 || day.From >= boundaryAt(r.q.Period.To) {
 		return
 	}
-	if a.expired == nil {
-		a.expired = newExpiry(time.Unix(0, day.KnownSince), &r.Settings)
-		a.expired.filled = &timetext.TimeRange{From: time.Unix(0, day.From)}
+	if result.expired == nil {
+		result.expired = newExpiry(time.Unix(0, day.KnownSince), &r.Settings)
+		result.expired.filled = &timetext.TimeRange{From: time.Unix(0, day.From)}
 	}
-	a.expired.filled.To = time.Unix(0, day.To)
+	result.expired.filled.To = time.Unix(0, day.To)
 }
 
 // finish returns the result, whose coverage must be set.
 func (r *historyReader) finish() *Result {
-	a := r.result
+	result := r.result
 	for _, l := range append(r.books.ledgers, r.rejected) {
 		l.snapshots = append(l.snapshots, l.remainingSnapshots()...)
 	}
-	a.Pairs = pairsOf(r.families)
-	r.books.evaluate(a)
-	for i, result := range []*Result{a, a.Summary, a.Tables} { // a span in a gap has no values, rather than 0
+	result.Pairs = pairsOf(r.families)
+	r.books.evaluate(result)
+	for i, part := range []*Result{result, result.Summary, result.Tables} { // a span in a gap has no values, rather than 0
 		var inGap []bool
 		for _, s := range r.books.ledgers[i].q.Spans {
-			inGap = append(inGap, !a.hasData(s))
+			inGap = append(inGap, !result.hasData(s))
 		}
-		maps.DeleteFunc(result.values, func(c cell, _ float64) bool { return inGap[c.span] })
+		maps.DeleteFunc(part.values, func(c cell, _ float64) bool { return inGap[c.span] })
 	}
 	var rejected Result
 	r.rejected.evaluateAll(&rejected)
 	if n := rejected.values[cell{}]; n > 0 {
-		a.Warnings = append(a.Warnings, fmt.Sprintf("Rejected events are missing from the report (%s in this period). The exporter's "+
+		result.Warnings = append(result.Warnings, fmt.Sprintf("Rejected events are missing from the report (%s in this period). The exporter's "+
 			"status page shows why they were rejected.", formatInteger(n)))
 	}
-	return a
+	return result
 }

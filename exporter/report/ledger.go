@@ -119,16 +119,16 @@ func (l *ledger) read(at int64) snapshot { return l.readTerms(at, true) }
 
 // readTerms is like read, but can leave out the KPIs that are lists, which make up most of a snapshot.
 func (l *ledger) readTerms(at int64, withLists bool) snapshot {
-	p := make(snapshot, len(l.terms))
-	for i := range p {
+	sums := make(snapshot, len(l.terms))
+	for i := range sums {
 		if withLists || !l.terms[i].isList {
-			p[i] = map[string]float64{}
+			sums[i] = map[string]float64{}
 		}
 	}
-	for _, t := range l.aggregators {
-		t.read(l.terms, at, p)
+	for _, a := range l.aggregators {
+		a.read(l.terms, at, sums)
 	}
-	return p
+	return sums
 }
 
 func (l *ledger) at(t time.Time) snapshot {
@@ -137,11 +137,11 @@ func (l *ledger) at(t time.Time) snapshot {
 }
 
 // evaluateAll computes every KPI for every time span and stores the values in the given Result.
-func (l *ledger) evaluateAll(a *Result) {
+func (l *ledger) evaluateAll(result *Result) {
 	for kpi := range l.q.KPIs {
 		for i, s := range l.q.spansOf(&l.q.KPIs[kpi]) {
 			if s.From.Before(s.To) {
-				l.evaluate(kpi, i, l.at(s.From), l.at(s.To), a)
+				l.evaluate(kpi, i, l.at(s.From), l.at(s.To), result)
 			}
 		}
 	}
@@ -150,7 +150,7 @@ func (l *ledger) evaluateAll(a *Result) {
 // evaluate computes one KPI for one time span and stores it in the given Result. It uses the
 // snapshots taken at the span's start and end. A nil start snapshot means that the span starts when
 // counting began.
-func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
+func (l *ledger) evaluate(kpi, span int, from, to snapshot, result *Result) {
 	k := &l.q.KPIs[kpi]
 	labels := len(l.q.labels(k))
 	if k.AtEnd() {
@@ -177,7 +177,7 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, a *Result) {
 			v = min(max(v, k.Bounds[0]), k.Bounds[1])
 		}
 		if ok {
-			a.put(kpi, span, splitLabels(group, labels), v)
+			result.put(kpi, span, splitLabels(group, labels), v)
 		}
 	}
 }

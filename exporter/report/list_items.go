@@ -21,12 +21,12 @@ type item struct {
 // entries, such as topics, are sorted with the largest total first, and are omitted if they are counts
 // whose total for the period is zero. Entries from a fixed set of values keep the order in which the
 // labels declare them.
-func (m *builder) items(kpi int) []item {
-	k := &m.query.KPIs[kpi]
-	by := len(m.query.By)
+func (b *builder) items(kpi int) []item {
+	k := &b.query.KPIs[kpi]
+	by := len(b.query.By)
 	all := map[string]*item{}
-	for c, v := range m.result.values {
-		if c.kpi != kpi || c.span >= 2*len(m.spans) {
+	for c, v := range b.result.values {
+		if c.kpi != kpi || c.span >= 2*len(b.spans) {
 			continue
 		}
 		labels := splitLabels(c.group, by+len(k.GroupBy))
@@ -39,7 +39,7 @@ func (m *builder) items(kpi int) []item {
 		if !slices.Contains(i.groups, group) {
 			i.groups = append(i.groups, group)
 		}
-		if c.span >= len(m.spans) {
+		if c.span >= len(b.spans) {
 			i.total += v
 			i.current = true
 		}
@@ -52,11 +52,11 @@ func (m *builder) items(kpi int) []item {
 			list = append(list, *i)
 		}
 	}
-	slices.SortFunc(list, func(a, b item) int {
+	slices.SortFunc(list, func(x, y item) int {
 		if !k.FreeForm() {
-			return compareInLabelOrder(k.GroupBy, a.values, b.values)
+			return compareInLabelOrder(k.GroupBy, x.values, y.values)
 		}
-		return cmp.Or(cmp.Compare(b.total, a.total), strings.Compare(a.values, b.values))
+		return cmp.Or(cmp.Compare(y.total, x.total), strings.Compare(x.values, y.values))
 	})
 	return list
 }

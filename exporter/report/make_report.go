@@ -51,43 +51,43 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 			o.Period.TimeRange, o.By[i], maxRowSpans)
 	}
 	p := newPlan(o)
-	m := &p.main
+	b := &p.main
 	for {
 		p.build(Offer{})
 		var err error
-		if m.result, err = source.Read(ctx, &m.query); err != nil {
+		if b.result, err = source.Read(ctx, &b.query); err != nil {
 			return nil, err
 		}
-		end, early := m.query.earlyEnd(m.result)
+		end, early := b.query.earlyEnd(b.result)
 		if !early {
 			break
 		}
 		p.options.Period.To = end.In(o.Period.To.Location())
-		m.truncated = true
+		b.truncated = true
 	}
-	if err := m.result.checkCoverage(m.Period.TimeRange); err != nil {
+	if err := b.result.checkCoverage(b.Period.TimeRange); err != nil {
 		return nil, err
 	}
-	if err := m.filter.check(m.result.Pairs); err != nil {
+	if err := b.filter.check(b.result.Pairs); err != nil {
 		return nil, err
 	}
-	p.perBot.result = m.result.Summary
+	p.perBot.result = b.result.Summary
 	if p.perBot.result != nil {
-		m.perBot = p.perBot.botRows()
-		m.bots = p.perBot.groups
+		b.perBot = p.perBot.botRows()
+		b.bots = p.perBot.groups
 	}
 	if !o.Detailed {
-		m.result.firing = nil // only detailed reports show when each alert started
+		b.result.firing = nil // only detailed reports show when each alert started
 	}
-	m.addModules(m.catalog, p.columns, p.periodUsers)
-	p.tables.result = m.result.Tables
+	b.addModules(b.catalog, p.columns, p.periodUsers)
+	p.tables.result = b.result.Tables
 	if p.tables.result != nil {
-		m.Tables, m.Heatmap = p.tables.tables(p.shown)
+		b.Tables, b.Heatmap = p.tables.tables(p.shown)
 	}
-	m.Bots, m.Channels = botsAndChannels(m.result.Pairs)
-	m.Releases = m.releases()
-	m.result.Warnings = append(m.dataWarnings(), m.result.Warnings...)
-	return m.Report, nil
+	b.Bots, b.Channels = botsAndChannels(b.result.Pairs)
+	b.Releases = b.releases()
+	b.result.Warnings = append(b.dataWarnings(), b.result.Warnings...)
+	return b.Report, nil
 }
 
 // plan holds the queries of a report.
@@ -117,30 +117,30 @@ func newPlan(o Options) *plan {
 // build sets the queries for a source with the given offer.
 func (p *plan) build(offer Offer) {
 	o := p.options
-	m := &p.main
+	b := &p.main
 	o.Period = o.Period.suitedTo(offer)
-	m.rounded = !o.Period.From.Equal(p.options.Period.From) || !o.Period.To.Equal(p.options.Period.To)
+	b.rounded = !o.Period.From.Equal(p.options.Period.From) || !o.Period.To.Equal(p.options.Period.To)
 	if offer.Resolution != 0 && o.ChartStep == fiveMinutes {
 		o.ChartStep = hour
 	}
-	p.shown = m.catalog
+	p.shown = b.catalog
 	p.periodUsers = nil
 	if offer.CountsUsers != nil && isMidnight(o.Period.From) && offer.CountsUsers(o.Period.TimeRange) {
-		p.shown = withPeriodUsers(m.catalog)
-		p.periodUsers = onlyPeriodUsers(withPeriodUsers(slices.Concat(m.catalog, p.columns)))
+		p.shown = withPeriodUsers(b.catalog)
+		p.periodUsers = onlyPeriodUsers(withPeriodUsers(slices.Concat(b.catalog, p.columns)))
 	}
-	m.buildQuery(o, slices.Concat(m.catalog, p.columns, p.periodUsers))
+	b.buildQuery(o, slices.Concat(b.catalog, p.columns, p.periodUsers))
 	if o.Detailed {
-		m.query.Releases = releaseCount(m.catalog)
+		b.query.Releases = releaseCount(b.catalog)
 	}
 	o.By = nil
 	p.tables.buildTableQuery(o, p.shown)
 	o.By = p.perBot.By
 	p.perBot.buildQuery(o, []*collectors.Module{summaryKPIs(p.shown, o.Value)})
 	p.perBot.query.BadlyRated = o.Value.Amount > 0
-	m.query.Tables = &p.tables.query
-	m.query.Summary = &p.perBot.query
-	m.query.adapt = p.build
+	b.query.Tables = &p.tables.query
+	b.query.Summary = &p.perBot.query
+	b.query.adapt = p.build
 }
 
 type builder struct {
@@ -154,41 +154,41 @@ type builder struct {
 	groups    []string // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
 }
 
-// buildQuery sets m.query to request every KPI in catalog for the period, the previous period and
+// buildQuery sets b.query to request every KPI in catalog for the period, the previous period and
 // the chart.
-func (m *builder) buildQuery(o Options, catalog []*collectors.Module) {
-	m.Period = o.Period
-	m.filter = Pair{o.Bot, o.Channel}
-	m.query = Query{Period: o.Period.TimeRange, Previous: o.Period.Previous(o.Period.TimeRange), Filter: m.filter}
+func (b *builder) buildQuery(o Options, catalog []*collectors.Module) {
+	b.Period = o.Period
+	b.filter = Pair{o.Bot, o.Channel}
+	b.query = Query{Period: o.Period.TimeRange, Previous: o.Period.Previous(o.Period.TimeRange), Filter: b.filter}
 	for _, by := range o.By {
 		switch by {
 		case metric.Bot.Name:
-			m.query.By = append(m.query.By, metric.Bot)
+			b.query.By = append(b.query.By, metric.Bot)
 		case metric.Channel.Name:
-			m.query.By = append(m.query.By, metric.Channel)
+			b.query.By = append(b.query.By, metric.Channel)
 		default:
-			m.groupStep = Step(by)
+			b.groupStep = Step(by)
 		}
 	}
-	m.spans = o.Period.Split(m.groupStep)
+	b.spans = o.Period.Split(b.groupStep)
 	if len(o.Windows) == 0 {
 		o.Windows = collectors.Defaults().Session.Windows
 	}
-	longest := slices.MaxFunc(m.spans, func(a, b timetext.TimeRange) int { return cmp.Compare(a.Length(), b.Length()) })
-	m.window = collectors.NearestWindow(o.Windows, longest.Length())
-	m.query.UserWindow = collectors.WindowName(m.window)
-	for _, s := range m.spans {
-		m.query.Spans = append(m.query.Spans, o.Period.Previous(s))
+	longest := slices.MaxFunc(b.spans, func(x, y timetext.TimeRange) int { return cmp.Compare(x.Length(), y.Length()) })
+	b.window = collectors.NearestWindow(o.Windows, longest.Length())
+	b.query.UserWindow = collectors.WindowName(b.window)
+	for _, s := range b.spans {
+		b.query.Spans = append(b.query.Spans, o.Period.Previous(s))
 	}
-	m.query.Spans = append(m.query.Spans, m.spans...)
+	b.query.Spans = append(b.query.Spans, b.spans...)
 	if o.ChartStep != "" {
-		m.ChartSpans, m.chartStep = o.Period.chartSpans(o.ChartStep)
-		m.query.Spans = append(m.query.Spans, m.ChartSpans...)
-		m.query.ChartSpans = len(m.ChartSpans)
+		b.ChartSpans, b.chartStep = o.Period.chartSpans(o.ChartStep)
+		b.query.Spans = append(b.query.Spans, b.ChartSpans...)
+		b.query.ChartSpans = len(b.ChartSpans)
 	}
 	for i := range catalog {
 		for k := range catalog[i].KPIs {
-			m.query.KPIs = append(m.query.KPIs, m.filter.restrict(catalog[i].KPIs[k]))
+			b.query.KPIs = append(b.query.KPIs, b.filter.restrict(catalog[i].KPIs[k]))
 		}
 	}
 }

@@ -17,21 +17,21 @@ func (p Period) Previous(s timetext.TimeRange) timetext.TimeRange {
 }
 
 func (p Period) unroundedPrevious(s timetext.TimeRange) timetext.TimeRange {
-	b := timetext.TimeRange{From: p.shiftBack(s.From), To: p.shiftBack(s.To)}
+	previous := timetext.TimeRange{From: p.shiftBack(s.From), To: p.shiftBack(s.To)}
 	isMonthStart := func(t time.Time) bool { return t.Equal(startOf(t, Month)) }
 	isWholePeriod := s.From.Equal(p.From) && s.To.Equal(p.To)
 	if !p.wholeMonths() || isWholePeriod {
-		return b
+		return previous
 	}
 	if isMonthStart(s.From) && isMonthStart(s.To) {
-		return b
+		return previous
 	}
 	last := startOf(s.To, Day)
-	b.To = startOfDate(b.From, 0, daysBetween(s.From, last)).Add(s.To.Sub(last))
-	if b.From.Day() != s.From.Day() || b.To.After(p.From) {
-		return timetext.TimeRange{From: b.From, To: b.From}
+	previous.To = startOfDate(previous.From, 0, daysBetween(s.From, last)).Add(s.To.Sub(last))
+	if previous.From.Day() != s.From.Day() || previous.To.After(p.From) {
+		return timetext.TimeRange{From: previous.From, To: previous.From}
 	}
-	return b
+	return previous
 }
 
 // wholeMonths reports whether the period consists of whole months.

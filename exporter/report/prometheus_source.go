@@ -45,17 +45,17 @@ type QueryWriter interface {
 
 // Read implements Source.
 func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
-	a := &Result{Estimated: true}
+	result := &Result{Estimated: true}
 	var err error
-	if a.Coverage, err = p.coverage(ctx, timetext.TimeRange{From: q.Previous.From, To: q.Period.To}.Since(epoch)); err != nil {
+	if result.Coverage, err = p.coverage(ctx, timetext.TimeRange{From: q.Previous.From, To: q.Period.To}.Since(epoch)); err != nil {
 		if noData := (*NoDataError)(nil); errors.As(err, &noData) {
 			noData.Period = q.Period
 		}
 		return nil, err
 	}
-	q.adaptTo(Offer{Coverage: a.Coverage})
-	if _, early := q.earlyEnd(a); early || a.checkCoverage(q.Period) != nil {
-		return a, nil
+	q.adaptTo(Offer{Coverage: result.Coverage})
+	if _, early := q.earlyEnd(result); early || result.checkCoverage(q.Period) != nil {
+		return result, nil
 	}
 	writer := p.Writer
 	if replicas, err := p.queryInstant(ctx, p.Writer.Replicated, q.Period.To); err != nil {
@@ -64,38 +64,38 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 		writer = p.Merged
 	}
 	if q.Filter != (Pair{}) || q.Tables != nil {
-		if a.Pairs, err = p.pairs(ctx, writer, a.sampledPart(q.Period)); err != nil {
+		if result.Pairs, err = p.pairs(ctx, writer, result.sampledPart(q.Period)); err != nil {
 			return nil, err
 		}
-		if err := q.Filter.check(a.Pairs); err != nil {
+		if err := q.Filter.check(result.Pairs); err != nil {
 			return nil, err
 		}
 	}
-	a.Summary = a.ofSameInput()
-	a.Tables = a.ofSameInput()
-	if err := p.queryAll(ctx, writer, q, a); err != nil {
+	result.Summary = result.ofSameInput()
+	result.Tables = result.ofSameInput()
+	if err := p.queryAll(ctx, writer, q, result); err != nil {
 		return nil, err
 	}
-	if err := p.queryAll(ctx, writer, q.Summary, a.Summary); err != nil {
+	if err := p.queryAll(ctx, writer, q.Summary, result.Summary); err != nil {
 		return nil, err
 	}
-	if err := p.alerts(ctx, a.sampledPart(q.Period), a); err != nil {
+	if err := p.alerts(ctx, result.sampledPart(q.Period), result); err != nil {
 		return nil, err
 	}
 	if q.Tables != nil {
-		if err := p.details(ctx, writer, q, a); err != nil {
+		if err := p.details(ctx, writer, q, result); err != nil {
 			return nil, err
 		}
 	}
 	if q.Filter != (Pair{}) {
 		// Keep the alerts without a bot, because a failure of the exporter affects every bot.
-		a.Alerts = slices.DeleteFunc(a.Alerts, func(alert Alert) bool {
-			return alert.Bot != "" && !slices.ContainsFunc(a.Pairs, func(p Pair) bool { return p.Bot == alert.Bot && q.Filter.matches(p) })
+		result.Alerts = slices.DeleteFunc(result.Alerts, func(alert Alert) bool {
+			return alert.Bot != "" && !slices.ContainsFunc(result.Pairs, func(p Pair) bool { return p.Bot == alert.Bot && q.Filter.matches(p) })
 		})
 	}
-	for c := range a.values {
+	for c := range result.values {
 		if !q.KPIs[c.kpi].AtEnd() {
-			return a, nil
+			return result, nil
 		}
 	}
 	return nil, errors.New("Prometheus has fewer than two samples in the period; choose a longer period, or add historical " +
@@ -103,14 +103,14 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 }
 
 // details adds what only a detailed report shows to the given Result, which must already have the alerts.
-func (p *Prometheus) details(ctx context.Context, writer QueryWriter, q *Query, a *Result) error {
-	if err := p.queryAll(ctx, writer, q.Tables, a.Tables); err != nil {
+func (p *Prometheus) details(ctx context.Context, writer QueryWriter, q *Query, result *Result) error {
+	if err := p.queryAll(ctx, writer, q.Tables, result.Tables); err != nil {
 		return err
 	}
-	if err := p.releases(ctx, writer, q, a); err != nil {
+	if err := p.releases(ctx, writer, q, result); err != nil {
 		return err
 	}
-	return p.alertDates(ctx, a.sampledPart(q.Period), a)
+	return p.alertDates(ctx, result.sampledPart(q.Period), result)
 }
 
 // pairs returns the bots and channels that have series in the period.
@@ -126,10 +126,10 @@ func (p *Prometheus) pairs(ctx context.Context, writer QueryWriter, period timet
 
 // queryAll fetches the value of each KPI in q for each of its time spans, and stores the values in
 // the given Result.
-func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query, a *Result) error {
+func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query, result *Result) error {
 	spans := make([]timetext.TimeRange, len(q.Spans))
 	for i, s := range q.Spans {
-		spans[i] = a.sampledPart(s)
+		spans[i] = result.sampledPart(s)
 	}
 	runs, err := p.runs(ctx, spans)
 	if err != nil {
@@ -142,7 +142,7 @@ func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query,
 			if len(r.indexes) == 0 {
 				continue
 			}
-			if err := p.queryKPI(ctx, writer, q, i, r, a); err != nil {
+			if err := p.queryKPI(ctx, writer, q, i, r, result); err != nil {
 				return err
 			}
 		}
@@ -153,12 +153,12 @@ func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query,
 // sampledPart cuts off the part of s that is long before the first sample, so that the cost of a query
 // does not grow with a period that starts in the distant past. The margin is wider than the
 // imprecision of the coverage.
-func (a *Result) sampledPart(s timetext.TimeRange) timetext.TimeRange {
-	return s.Since(a.Coverage[0].From.Add(-maxQueryRange))
+func (result *Result) sampledPart(s timetext.TimeRange) timetext.TimeRange {
+	return s.Since(result.Coverage[0].From.Add(-maxQueryRange))
 }
 
 // alerts queries the alerts that fired during s and stores them in the given Result, longest first.
-func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, a *Result) error {
+func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, result *Result) error {
 	times := map[string]float64{}
 	for _, began := range []bool{true, false} {
 		list, err := p.queryInstant(ctx, func() (string, error) { return p.Writer.Alerts(s.Length(), began) }, s.To)
@@ -169,23 +169,23 @@ func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, a *Result
 			id := v.Metric.String()
 			name := string(v.Metric[model.AlertNameLabel])
 			bot := string(v.Metric[model.LabelName(metric.Bot.Name)])
-			a.RulesEvaluated = true
+			result.RulesEvaluated = true
 			if began {
 				times[id] = float64(v.Value)
 			} else if name != "" {
-				a.Alerts = append(a.Alerts, Alert{name, bot, times[id], float64(v.Value)})
+				result.Alerts = append(result.Alerts, Alert{name, bot, times[id], float64(v.Value)})
 			}
 		}
 	}
-	slices.SortFunc(a.Alerts, func(a, b Alert) int {
-		return cmp.Or(cmp.Compare(b.Seconds, a.Seconds), strings.Compare(a.Bot+a.Name, b.Bot+b.Name))
+	slices.SortFunc(result.Alerts, func(x, y Alert) int {
+		return cmp.Or(cmp.Compare(y.Seconds, x.Seconds), strings.Compare(x.Bot+x.Name, y.Bot+y.Name))
 	})
 	return nil
 }
 
 // queryKPI queries one KPI for a sequence of adjacent spans and stores the values in the given
 // Result.
-func (p *Prometheus) queryKPI(ctx context.Context, writer QueryWriter, q *Query, kpi int, r spanRun, a *Result) error {
+func (p *Prometheus) queryKPI(ctx context.Context, writer QueryWriter, q *Query, kpi int, r spanRun, result *Result) error {
 	k := &q.KPIs[kpi]
 	by := q.labels(k)
 	text, err := writer.Report(*k, r.Length(), q.UserWindow, by...)
@@ -214,7 +214,7 @@ func (p *Prometheus) queryKPI(ctx context.Context, writer QueryWriter, q *Query,
 			if k.Unit == collectors.UnitCount {
 				number = math.Round(number)
 			}
-			a.put(kpi, r.indexes[step], group, number)
+			result.put(kpi, r.indexes[step], group, number)
 		}
 	}
 	return nil

@@ -21,11 +21,11 @@ func timelineStep(s timetext.TimeRange) time.Duration {
 
 // releases finds the releases in the period and stores them in the given Result. A release is dated
 // to the end of the step in which Prometheus first saw it.
-func (p *Prometheus) releases(ctx context.Context, writer QueryWriter, q *Query, a *Result) error {
+func (p *Prometheus) releases(ctx context.Context, writer QueryWriter, q *Query, result *Result) error {
 	if len(q.Releases.Series) == 0 {
 		return nil
 	}
-	period := a.sampledPart(q.Period)
+	period := result.sampledPart(q.Period)
 	step := timelineStep(period)
 	// The windows overlap, so that none misses an increase between its last sample and the next window.
 	text, err := writer.Report(collectors.Number("Releases", "", q.Releases), 2*step, "", metric.Bot)
@@ -35,15 +35,15 @@ func (p *Prometheus) releases(ctx context.Context, writer QueryWriter, q *Query,
 	found, err := p.positiveSpans(ctx, text, period, step)
 	for id, spans := range found {
 		for _, s := range spans {
-			a.addRelease(q, id.bot, s.From.Add(step))
+			result.addRelease(q, id.bot, s.From.Add(step))
 		}
 	}
 	return err
 }
 
 // alertDates finds the times at which the alerts of the given Result fired during s.
-func (p *Prometheus) alertDates(ctx context.Context, s timetext.TimeRange, a *Result) error {
-	if len(a.Alerts) == 0 {
+func (p *Prometheus) alertDates(ctx context.Context, s timetext.TimeRange, result *Result) error {
+	if len(result.Alerts) == 0 {
 		return nil
 	}
 	step := timelineStep(s)
@@ -51,7 +51,7 @@ func (p *Prometheus) alertDates(ctx context.Context, s timetext.TimeRange, a *Re
 	if err != nil {
 		return err
 	}
-	a.firing, err = p.positiveSpans(ctx, text, s, step)
+	result.firing, err = p.positiveSpans(ctx, text, s, step)
 	return err
 }
 

@@ -26,15 +26,15 @@ func releaseCount(catalog []*collectors.Module) (c collectors.Count) {
 
 // addRelease records a release if q asks for it. It ignores the filter's channel, because a release
 // affects all channels of a bot.
-func (a *Result) addRelease(q *Query, bot string, at time.Time) {
+func (result *Result) addRelease(q *Query, bot string, at time.Time) {
 	botMatches := q.Filter.Bot == "" || q.Filter.Bot == bot
 	inPeriod := !at.Before(q.Period.From) && at.Before(q.Period.To)
 	if len(q.Releases.Series) == 0 || !botMatches || !inPeriod {
 		return
 	}
 	isSame := func(r Release) bool { return r.Bot == bot && at.Sub(r.At).Abs() < history.ReleaseGap }
-	if len(a.Releases) < history.MaxReleases && !slices.ContainsFunc(a.Releases, isSame) {
-		a.Releases = append(a.Releases, Release{strings.Clone(bot), at.In(q.Period.From.Location())})
+	if len(result.Releases) < history.MaxReleases && !slices.ContainsFunc(result.Releases, isSame) {
+		result.Releases = append(result.Releases, Release{strings.Clone(bot), at.In(q.Period.From.Location())})
 	}
 }
 

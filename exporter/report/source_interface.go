@@ -112,8 +112,11 @@ type Result struct {
 }
 
 // ofSameInput returns a Result without values that describes the same input.
-func (a *Result) ofSameInput() *Result {
-	return &Result{Coverage: a.Coverage, Pairs: a.Pairs, file: a.file, expired: a.expired, fromHistory: a.fromHistory, windows: a.windows}
+func (result *Result) ofSameInput() *Result {
+	return &Result{
+		Coverage: result.Coverage, Pairs: result.Pairs, file: result.file,
+		expired: result.expired, fromHistory: result.fromHistory, windows: result.windows,
+	}
 }
 
 // NoDataError is the error that Make returns if the source has data, but none in the period.
@@ -132,12 +135,12 @@ func (e *NoDataError) Error() string {
 }
 
 // checkCoverage returns a NoDataError if s lies entirely outside the range of the data.
-func (a *Result) checkCoverage(s timetext.TimeRange) error {
-	if len(a.Coverage) == 0 {
+func (result *Result) checkCoverage(s timetext.TimeRange) error {
+	if len(result.Coverage) == 0 {
 		return nil
 	}
 	zone := s.From.Location()
-	known := timetext.TimeRange{From: a.Coverage[0].From.In(zone), To: a.Coverage[len(a.Coverage)-1].To.In(zone)}
+	known := timetext.TimeRange{From: result.Coverage[0].From.In(zone), To: result.Coverage[len(result.Coverage)-1].To.In(zone)}
 	if known.From.After(s.To) || known.To.Before(s.From) {
 		return &NoDataError{Period: s, Available: known}
 	}
@@ -152,17 +155,17 @@ func gapTolerance(s timetext.TimeRange) time.Duration { return s.Length() / 50 }
 // more than gapTolerance(s). For Prometheus, it also ignores gaps in the middle of s, because counters
 // are cumulative and the next sample includes the missed increase. A zero From or To in the result
 // means that the gap is unbounded on that side.
-func (a *Result) gap(s timetext.TimeRange) (gap timetext.TimeRange, ok bool) {
-	if a.Coverage == nil {
+func (result *Result) gap(s timetext.TimeRange) (gap timetext.TimeRange, ok bool) {
+	if result.Coverage == nil {
 		return gap, false
 	}
-	for i := range len(a.Coverage) + 1 {
+	for i := range len(result.Coverage) + 1 {
 		gap = timetext.TimeRange{}
 		if i > 0 {
-			gap.From = a.Coverage[i-1].To
+			gap.From = result.Coverage[i-1].To
 		}
-		if i < len(a.Coverage) {
-			gap.To = a.Coverage[i].From
+		if i < len(result.Coverage) {
+			gap.To = result.Coverage[i].From
 		}
 		endless := gap.To.IsZero()
 		opensBefore := i == 0 || !gap.From.After(s.From)
@@ -173,16 +176,16 @@ func (a *Result) gap(s timetext.TimeRange) (gap timetext.TimeRange, ok bool) {
 			return gap, true
 		}
 	}
-	if holes := a.holes(s); totalLength(holes) > gapTolerance(s) {
+	if holes := result.holes(s); totalLength(holes) > gapTolerance(s) {
 		return holes[0], true
 	}
 	return timetext.TimeRange{}, false
 }
 
 // holes returns the parts of s between the start and the end of the data whose events are lost.
-func (a *Result) holes(s timetext.TimeRange) (list []timetext.TimeRange) {
-	for i := 1; i < len(a.Coverage) && a.fromHistory; i++ {
-		if hole := s.Overlap(timetext.TimeRange{From: a.Coverage[i-1].To, To: a.Coverage[i].From}); hole.Length() > 0 {
+func (result *Result) holes(s timetext.TimeRange) (list []timetext.TimeRange) {
+	for i := 1; i < len(result.Coverage) && result.fromHistory; i++ {
+		if hole := s.Overlap(timetext.TimeRange{From: result.Coverage[i-1].To, To: result.Coverage[i].From}); hole.Length() > 0 {
 			list = append(list, hole)
 		}
 	}
@@ -190,24 +193,24 @@ func (a *Result) holes(s timetext.TimeRange) (list []timetext.TimeRange) {
 }
 
 // hasData reports whether the data covers any part of s.
-func (a *Result) hasData(s timetext.TimeRange) bool {
-	return slices.ContainsFunc(a.Coverage, func(c timetext.TimeRange) bool { return c.From.Before(s.To) && c.To.After(s.From) })
+func (result *Result) hasData(s timetext.TimeRange) bool {
+	return slices.ContainsFunc(result.Coverage, func(c timetext.TimeRange) bool { return c.From.Before(s.To) && c.To.After(s.From) })
 }
 
 // earlyEnd returns the time at which the data ends, and reports whether the report's period should
 // be shortened to end there. That requires the data to end well before the period does, and a
 // source that can be read again. When replaying events, the previous period must also have data to
 // compare with.
-func (q *Query) earlyEnd(a *Result) (at time.Time, early bool) {
-	if len(a.Coverage) == 0 || a.SinglePass {
+func (q *Query) earlyEnd(result *Result) (at time.Time, early bool) {
+	if len(result.Coverage) == 0 || result.SinglePass {
 		return at, false
 	}
-	at = a.Coverage[len(a.Coverage)-1].To
+	at = result.Coverage[len(result.Coverage)-1].To
 	if !at.After(q.Period.From) || q.Period.To.Sub(at) <= gapTolerance(q.Period) {
 		return at, false
 	}
-	_, missing := a.gap(timetext.TimeRange{From: q.Previous.From, To: at})
-	return at, a.Estimated || !missing // always shorten for Prometheus, which has no unique user count after its last sample
+	_, missing := result.gap(timetext.TimeRange{From: q.Previous.From, To: at})
+	return at, result.Estimated || !missing // always shorten for Prometheus, which has no unique user count after its last sample
 }
 
 type cell struct {
@@ -215,12 +218,12 @@ type cell struct {
 	group     string // label values, encoded by joinLabels
 }
 
-func (a *Result) put(kpi, span int, group []string, v float64) {
-	if a.values == nil {
-		a.values = map[cell]float64{}
+func (result *Result) put(kpi, span int, group []string, v float64) {
+	if result.values == nil {
+		result.values = map[cell]float64{}
 	}
 	if !math.IsNaN(v) {
-		a.values[cell{kpi, span, joinLabels(group)}] = v
+		result.values[cell{kpi, span, joinLabels(group)}] = v
 	}
 }
 

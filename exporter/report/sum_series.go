@@ -67,30 +67,30 @@ type termGroup struct {
 
 // indexNewSeries finds the metric's series that were created since the last call, and records which
 // sums each of them contributes to.
-func (t *aggregator) indexNewSeries(terms []term) {
-	for i := len(t.series); i < t.family.Len(); i++ {
-		labels := t.family.Labels(nil, i)
+func (a *aggregator) indexNewSeries(terms []term) {
+	for i := len(a.series); i < a.family.Len(); i++ {
+		labels := a.family.Labels(nil, i)
 		var places []termGroup
-		for _, k := range t.terms {
+		for _, k := range a.terms {
 			if group, matches := terms[k].group(labels); matches {
 				places = append(places, termGroup{k, group})
 			}
 		}
-		t.series = append(t.series, places)
+		a.series = append(a.series, places)
 	}
 }
 
 // read adds the values of all series at the given time to a snapshot. It skips the terms for which the
 // snapshot has no map.
-func (t *aggregator) read(terms []term, at int64, to snapshot) {
-	if !slices.ContainsFunc(t.terms, func(i int) bool { return to[i] != nil }) {
+func (a *aggregator) read(terms []term, at int64, to snapshot) {
+	if !slices.ContainsFunc(a.terms, func(i int) bool { return to[i] != nil }) {
 		return
 	}
-	t.indexNewSeries(terms)
-	switch f := t.family.(type) {
+	a.indexNewSeries(terms)
+	switch f := a.family.(type) {
 	case metric.Scalars:
 		for i, v := range f.Read(nil, at) {
-			for _, p := range t.series[i] {
+			for _, p := range a.series[i] {
 				if sums := to[p.term]; sums != nil {
 					sums[p.group] += v
 				}
@@ -98,7 +98,7 @@ func (t *aggregator) read(terms []term, at int64, to snapshot) {
 		}
 	case metric.Histograms:
 		var h metric.HistogramValue
-		for i, places := range t.series {
+		for i, places := range a.series {
 			f.Read(i, &h)
 			for _, p := range places {
 				if sums := to[p.term]; sums != nil {

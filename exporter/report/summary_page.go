@@ -56,15 +56,15 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 func isTested(k *collectors.KPI) bool { return k.Testable() && hasChartValues(k) }
 
 // botRows returns the per-bot rows of each KPI in the summary query.
-func (m *builder) botRows() (list []kpiByBot) {
-	m.groups = m.findGroups()
+func (b *builder) botRows() (list []kpiByBot) {
+	b.groups = b.findGroups()
 	rowsOf := func(kpi int) []Row {
-		first := len(m.Rows)
-		m.addKPI("", kpi)
-		return m.Rows[first:]
+		first := len(b.Rows)
+		b.addKPI("", kpi)
+		return b.Rows[first:]
 	}
-	for kpi := 0; kpi < len(m.query.KPIs); kpi++ {
-		k := kpiByBot{KPI: m.query.KPIs[kpi], rows: rowsOf(kpi), index: kpi}
+	for kpi := 0; kpi < len(b.query.KPIs); kpi++ {
+		k := kpiByBot{KPI: b.query.KPIs[kpi], rows: rowsOf(kpi), index: kpi}
 		if isTested(&k.KPI) {
 			kpi++ // see summaryKPIs
 			k.samples = indexSamples(rowsOf(kpi))

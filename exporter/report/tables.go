@@ -81,37 +81,37 @@ func unlistedColumns(catalog []*collectors.Module) (list []*collectors.Module) {
 	return list
 }
 
-// buildTableQuery sets m.query to request all columns of all breakdowns, for the whole period only.
-func (m *builder) buildTableQuery(o Options, catalog []*collectors.Module) {
+// buildTableQuery sets b.query to request all columns of all breakdowns, for the whole period only.
+func (b *builder) buildTableQuery(o Options, catalog []*collectors.Module) {
 	columns := &collectors.Module{}
 	for _, module := range catalog {
 		for n := range module.Breakdowns {
-			b := &module.Breakdowns[n]
-			for i := range b.Columns {
-				columns.KPIs = append(columns.KPIs, b.Columns[i].KPI)
+			breakdown := &module.Breakdowns[n]
+			for i := range breakdown.Columns {
+				columns.KPIs = append(columns.KPIs, breakdown.Columns[i].KPI)
 			}
 		}
 	}
 	o.ChartStep = ""
-	m.buildQuery(o, []*collectors.Module{columns})
-	m.query.Spans = m.spans
+	b.buildQuery(o, []*collectors.Module{columns})
+	b.query.Spans = b.spans
 }
 
 // tables arranges the result of buildTableQuery. It omits the breakdowns that have no data.
-func (m *builder) tables(catalog []*collectors.Module) (list []Table, heatmap *[7][24]float64) {
-	groups := make([][]string, len(m.query.KPIs))
-	for c := range m.result.values {
+func (b *builder) tables(catalog []*collectors.Module) (list []Table, heatmap *[7][24]float64) {
+	groups := make([][]string, len(b.query.KPIs))
+	for c := range b.result.values {
 		groups[c.kpi] = append(groups[c.kpi], c.group)
 	}
 	kpi := 0
 	for _, module := range catalog {
 		for i := range module.Breakdowns {
-			b := &module.Breakdowns[i]
-			g := m.grid(b, kpi, groups[kpi:kpi+len(b.Columns)])
-			kpi += len(b.Columns)
+			breakdown := &module.Breakdowns[i]
+			g := b.grid(breakdown, kpi, groups[kpi:kpi+len(breakdown.Columns)])
+			kpi += len(breakdown.Columns)
 			switch {
 			case !slices.ContainsFunc(g.rows, gridRow.hasData):
-			case b.Layout == collectors.WeekHeatmap:
+			case breakdown.Layout == collectors.WeekHeatmap:
 				heatmap = g.heatmap()
 			default:
 				list = append(list, g.table(module.Title))
@@ -144,11 +144,11 @@ func (r gridRow) hasData() bool {
 }
 
 // grid returns the values of a breakdown whose first column is the KPI with the given index in
-// m.query.KPIs. groups lists the label values that each of its columns has a value for.
-func (m *builder) grid(b *collectors.Breakdown, firstKPI int, groups [][]string) *grid {
-	g := &grid{Breakdown: b}
-	n := len(b.Dimensions)
-	for _, d := range b.Dimensions {
+// b.query.KPIs. groups lists the label values that each of its columns has a value for.
+func (b *builder) grid(breakdown *collectors.Breakdown, firstKPI int, groups [][]string) *grid {
+	g := &grid{Breakdown: breakdown}
+	n := len(breakdown.Dimensions)
+	for _, d := range breakdown.Dimensions {
 		g.labels = append(g.labels, d.Label)
 	}
 	items := map[string]bool{}
@@ -158,24 +158,24 @@ func (m *builder) grid(b *collectors.Breakdown, firstKPI int, groups [][]string)
 	for item := range items {
 		g.rows = append(g.rows, gridRow{item: item})
 	}
-	for i := range b.Columns {
-		c := &b.Columns[i]
+	for i := range breakdown.Columns {
+		c := &breakdown.Columns[i]
 		absent := math.NaN()
 		if c.KPI.Unit == collectors.UnitCount && !c.Optional {
 			absent = 0
 		}
-		heading := c.Heading + m.query.windowSuffix(&c.KPI)
+		heading := c.Heading + b.query.windowSuffix(&c.KPI)
 		for _, suffix := range furtherLabelValues(groups[i], n, len(c.KPI.GroupBy)) {
 			g.columns = append(g.columns, gridColumn{heading + strings.Join(splitLabels(suffix, 1), " "), c.KPI.Unit})
 			for r := range g.rows {
 				row := &g.rows[r]
 				key := cell{kpi: firstKPI + i, group: row.item + suffix}
-				row.values = append(row.values, m.number(key, absent, m.missingForItem(&c.KPI, row.item, Pair{})))
+				row.values = append(row.values, b.number(key, absent, b.missingForItem(&c.KPI, row.item, Pair{})))
 			}
 		}
 	}
 	g.rows = slices.DeleteFunc(g.rows, func(r gridRow) bool { return !slices.ContainsFunc(r.values, isKnown) })
-	if b.Columns[0].KPI.FreeForm() {
+	if breakdown.Columns[0].KPI.FreeForm() {
 		g.rows = slices.DeleteFunc(g.rows, func(r gridRow) bool { return !r.hasData() })
 	}
 	return g

@@ -21,8 +21,8 @@ type fileInput struct {
 }
 
 // describeFile finds the signals that each bot lacks, after all events have been applied to the set.
-func (f *Events) describeFile(set *collectors.Set, pairs []Pair) *fileInput {
-	in := &fileInput{chatLog: f.ChatLog, missing: map[string][]string{}, retention: f.Config.Session.Retention}
+func (e *Events) describeFile(set *collectors.Set, pairs []Pair) *fileInput {
+	in := &fileInput{chatLog: e.ChatLog, missing: map[string][]string{}, retention: e.Config.Session.Retention}
 	for _, m := range collectors.Catalog() {
 		in.signals = append(in.signals, m.Signals...)
 	}
