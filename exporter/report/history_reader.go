@@ -40,7 +40,7 @@ type storedSeries struct {
 func newHistoryReader(h *History, q *Query) *historyReader {
 	r := &historyReader{History: h, q: q, byMetric: map[string]*storedFamily{}, byName: map[string]storedSeries{}}
 	r.result = &Result{fromHistory: true, userRetention: h.Settings.Retention, Warnings: slices.Clone(h.Warnings)}
-	for _, module := range collectors.Catalog() {
+	for _, module := range sharedCatalog() {
 		for _, def := range module.Defs {
 			r.byMetric[def.Name] = &storedFamily{def: def}
 			r.families = append(r.families, r.byMetric[def.Name].typed())

@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"sync"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -75,6 +76,9 @@ func (o Options) Charted() Options {
 	}
 	return o
 }
+
+// sharedCatalog returns modules that must not be modified. It is much faster than building a new catalog.
+var sharedCatalog = sync.OnceValue(collectors.Catalog)
 
 // catalog returns the modules with only the KPIs and breakdowns that the report shows.
 func (o Options) catalog() []*collectors.Module {

@@ -23,7 +23,7 @@ type fileInput struct {
 // describeFile finds the signals that each bot lacks, after all events have been applied to the set.
 func (e *Events) describeFile(set *collectors.Set, pairs []Pair) *fileInput {
 	in := &fileInput{chatLog: e.ChatLog, missing: map[string][]string{}, retention: e.Config.Session.Retention}
-	for _, m := range collectors.Catalog() {
+	for _, m := range sharedCatalog() {
 		in.signals = append(in.signals, m.Signals...)
 	}
 	for i := range in.signals {

@@ -145,7 +145,7 @@ func (c *userCounter) evaluate(q *Query, result *Result) {
 // gauges returns the gauges of users, with a series for each group that they count. values lists the series of each group.
 func (c *userCounter) gauges() (families []metric.Family, values [][]*history.Value) {
 	values = make([][]*history.Value, len(c.groups))
-	for _, module := range collectors.Catalog() {
+	for _, module := range sharedCatalog() {
 		for _, gauge := range module.UserGauges {
 			family := &storedFamily{def: gauge.Metric}
 			for i, g := range c.groups {
