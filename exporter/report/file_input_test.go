@@ -24,6 +24,9 @@ var logStart = time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
 // exchange adds a chat whose question, answer and further events all have the same time.
 func (l *chatLog) exchange(at time.Time, bot, user string, more ...event.Event) {
 	chat := strconv.Itoa(len(*l))
+	if cap(*l)-len(*l) < 2+len(more) { // Events are large, and append alone would copy them too often.
+		*l = slices.Grow(*l, 2*len(*l))
+	}
 	events := append([]event.Event{{Kind: event.MessageUser, Input: event.InputText}, {Kind: event.MessageBot}}, more...)
 	for i := range events {
 		e := &events[i]

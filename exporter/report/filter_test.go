@@ -21,16 +21,16 @@ func TestFilterGivesTheReportOfTheMatchingEvents(t *testing.T) {
 	for _, filter := range []Pair{{"shop", ""}, {"", "web"}, {"bank", "web"}} {
 		o := Options{Period: filterPeriod(), By: []string{"channel"}, Value: ChatValue{4, "EUR"}}
 		// Test events are ignored, but they advance the clock as the other bots' events do.
-		want, err := Make(t.Context(), simulated(3, 20, func(e *event.Event) {
+		want, err := Make(t.Context(), simulated(3, shortOr(4.0, 20), func(e *event.Event) {
 			if !filter.matches(Pair{e.Bot, e.Channel}) {
 				e.Env = "test"
 			}
 		}), o)
 		require.NoError(t, err)
 		o.Bot, o.Channel = filter.Bot, filter.Channel
-		got, err := Make(t.Context(), simulated(3, 20, nil), o)
+		got, err := Make(t.Context(), simulated(3, shortOr(4.0, 20), nil), o)
 		require.NoError(t, err)
-		require.Equal(t, render(t, want.CSV), render(t, got.CSV), filter)
+		requireSameText(t, render(t, want.CSV), render(t, got.CSV), filter.describe())
 		require.Equal(t, fmt.Sprint(summaryTables(want)), fmt.Sprint(summaryTables(got)), filter)
 		require.Contains(t, render(t, got.Table), "Sunday, 22 March 2026, "+filter.describe()+"\n")
 	}
@@ -41,7 +41,7 @@ func TestFilterWithoutMatchListsTheAlternatives(t *testing.T) {
 		{"shp", ""}:     `no data for bot "shp"; set --bot to one of these values: "bank", "shop"`,
 		{"shop", "fax"}: `no data for bot "shop" on channel "fax"; set --channel to one of these values: "`,
 	} {
-		_, err := Make(t.Context(), simulated(3, 20, nil), Options{Period: filterPeriod(), Bot: filter.Bot, Channel: filter.Channel})
+		_, err := Make(t.Context(), simulated(3, shortOr(4.0, 20), nil), Options{Period: filterPeriod(), Bot: filter.Bot, Channel: filter.Channel})
 		require.ErrorContains(t, err, want)
 	}
 }
@@ -49,7 +49,7 @@ func TestFilterWithoutMatchListsTheAlternatives(t *testing.T) {
 func TestFilterAppliesToPrometheusAndItsAlerts(t *testing.T) {
 	p := filterPeriod()
 	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{{From: p.From.AddDate(0, 0, -2), To: p.To}}}
-	events := func() Source { return recordingSource{metricsOnly{simulated(3, 20, nil)}, server} }
+	events := func() Source { return recordingSource{metricsOnly{simulated(3, shortOr(4.0, 20), nil)}, server} }
 	_, err := Make(t.Context(), events(), Options{Period: p, By: []string{"bot", "channel"}})
 	require.NoError(t, err)
 	want, err := Make(t.Context(), events(), Options{Period: p, Bot: "shop"})

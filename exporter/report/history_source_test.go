@@ -96,7 +96,7 @@ func TestHistoryEqualsAReplay(t *testing.T) {
 			events := recorded(configIn(zone), simulate.New(simulate.Config{Seed: 5, Start: start, ChatsPerHour: 3, Location: zone}), now)
 			stored := historyOf(t, events)
 			random := rand.New(rand.NewPCG(1, 2))
-			for i := range 8 {
+			for i := range shortOr(4, 8) {
 				first := start.AddDate(0, 0, 1+random.IntN(days))
 				from, to := first.Format(time.DateOnly), first.AddDate(0, 0, random.IntN(12)).Format(time.DateOnly)
 				if i%4 == 3 {
@@ -108,13 +108,13 @@ func TestHistoryEqualsAReplay(t *testing.T) {
 				o.Bot = []string{"", "shop"}[random.IntN(2)]
 				require.True(t, stored.Suits(o.Period), "%s to %s", from, to)
 				want, got := mustMake(t, events, o), mustMake(t, stored, o)
-				require.Equal(t, comparableCSV(t, want), comparableCSV(t, got), "%s to %s", from, to)
+				requireSameText(t, comparableCSV(t, want), comparableCSV(t, got), from+" to "+to)
 				require.Equal(t, want.result.Summary.BadlyRated, got.result.Summary.BadlyRated, "%s to %s", from, to)
 			}
 			o := Options{Period: periodOf(t, "now-6d/d", "today", now)}.Charted()
 			want, got := mustMake(t, events, o), mustMake(t, stored, o)
 			got.result.Warnings = nil
-			require.Equal(t, render(t, want.HTML), render(t, got.HTML))
+			requireSameText(t, render(t, want.HTML), render(t, got.HTML), "the page")
 		})
 	}
 }
@@ -125,6 +125,17 @@ func TestHistoryLeavesOutBadlyRatedChats(t *testing.T) {
 }
 
 var endOfSimulation = time.Date(2026, 4, 5, 0, 0, 0, 0, time.UTC)
+
+var sharedHistory *History
+
+// simulatedHistory returns the history of the 16 days before endOfSimulation. The caller may replace its files.
+func simulatedHistory(t *testing.T) *History {
+	t.Helper()
+	if sharedHistory == nil {
+		sharedHistory = historyOf(t, simulated(16, 2, nil))
+	}
+	return &History{Files: slices.Clone(sharedHistory.Files), Settings: sharedHistory.Settings}
+}
 
 func TestHistoryNamesMissingDays(t *testing.T) {
 	for name, spoil := range map[string]func(h *History, day int){
@@ -140,7 +151,7 @@ func TestHistoryNamesMissingDays(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			h, damaged := historyOf(t, simulated(16, 2, nil)), 0
+			h, damaged := simulatedHistory(t), 0
 			h.OnDamage = func(history.Label, error) { damaged++ }
 			spoil(h, 11)
 			r := mustMake(t, h, Options{Period: periodOf(t, "2026-03-29", "2026-04-04", endOfSimulation)}.Charted())
@@ -159,7 +170,7 @@ func TestHistoryNamesMissingDays(t *testing.T) {
 
 func TestHistoryCountsOverlappingFilesOnce(t *testing.T) {
 	o := Options{Period: periodOf(t, "2026-03-25", "2026-03-31", endOfSimulation)}
-	h := historyOf(t, simulated(16, 2, nil))
+	h := simulatedHistory(t)
 	want := valueOf(t, mustMake(t, h, o), "Messages")
 	events := simulated(16, 2, nil)
 	events.Config = configIn(loadZone(t, "Asia/Kolkata"))
@@ -180,7 +191,7 @@ func valueOf(t *testing.T, r *Report, key string) string {
 }
 
 func TestHistoryFromAnotherTimeZoneHasOnlyRollingUsers(t *testing.T) {
-	h := historyOf(t, simulated(16, 2, nil))
+	h := simulatedHistory(t)
 	o := Options{Period: periodOf(t, "2026-03-29", "2026-04-03", endOfSimulation.In(loadZone(t, "Asia/Kolkata")))}
 	require.False(t, h.Suits(o.Period))
 	r := mustMake(t, h, o)
@@ -191,7 +202,7 @@ func TestHistoryFromAnotherTimeZoneHasOnlyRollingUsers(t *testing.T) {
 
 func TestHistoryRoundsPeriodsThatDoNotStartOnAStep(t *testing.T) {
 	now := endOfSimulation.Add(-4 * time.Minute)
-	h := historyOf(t, simulated(16, 2, nil))
+	h := simulatedHistory(t)
 	for _, c := range []struct {
 		from, to, period, previous string
 		suits                      bool
@@ -234,7 +245,7 @@ func TestReportsNameAStalledClock(t *testing.T) {
 }
 
 func TestHistoryFromAnExpiredStreamOmitsOnlyWhatIsWrong(t *testing.T) {
-	events := simulated(16, 2, nil)
+	events := simulated(16, shortOr(0.5, 2), nil)
 	set := collectors.New(events.Config)
 	first := time.Date(2026, 3, 20, 0, 0, 0, 0, time.UTC)
 	recorder := history.NewRecorder(set, time.UTC)

@@ -62,13 +62,16 @@ func TestWorseKPILinksToTheChartOnThePageOfItsBot(t *testing.T) {
 	controls := Controls{From: "2026-03-09", To: "2026-03-15", Channel: "web", Now: pageNow}
 	entries := failingCalls(t, Pair{Channel: "web"}, badWeekAndBadDay).page(controls.view(timetext.TimeRange{})).Overview.Changes[0].Entries
 	require.Len(t, entries, 4)
+	pages := map[string]string{}
 	for _, entry := range entries {
 		address, err := url.Parse(entry.URL)
 		require.NoError(t, err)
 		require.Equal(t, url.Values{"from": {"2026-03-09"}, "to": {"2026-03-15"}, "channel": {"web"}, "bot": {entry.Bot}}, address.Query())
-		r := failingCalls(t, Pair{entry.Bot, "web"}, badWeekAndBadDay)
-		page := render(t, func(w io.Writer) error { return r.Page(w, controls) })
-		assert.Equal(t, entry.Name, chartTitle(t, page, address.Fragment))
+		if pages[entry.Bot] == "" {
+			r := failingCalls(t, Pair{entry.Bot, "web"}, badWeekAndBadDay)
+			pages[entry.Bot] = render(t, func(w io.Writer) error { return r.Page(w, controls) })
+		}
+		assert.Equal(t, entry.Name, chartTitle(t, pages[entry.Bot], address.Fragment))
 	}
 }
 

@@ -31,9 +31,15 @@ func chartedReport(t *testing.T, source Source, from, to string, by ...string) *
 	return r
 }
 
+var sharedPage *Report
+
+// simulatedPage returns a report that the tests share, so they must not modify it.
 func simulatedPage(t *testing.T) *Report {
 	t.Helper()
-	return chartedReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24")
+	if sharedPage == nil {
+		sharedPage = chartedReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24")
+	}
+	return sharedPage
 }
 
 func TestPresetsSelectTheirPeriodsAndKeepTheFilters(t *testing.T) {
@@ -148,7 +154,7 @@ func TestChartShowsGapsIncompleteStepsAndReleases(t *testing.T) {
 }
 
 func TestRollingWindowIsChartedAsALine(t *testing.T) {
-	r := makeCharted(t, simulated(3, 20, nil), Options{Period: parsePeriod(t, "2026-03-21T12:00:00Z", "2026-03-22T12:00:00Z")})
+	r := makeCharted(t, simulated(3, shortOr(2.0, 20), nil), Options{Period: parsePeriod(t, "2026-03-21T12:00:00Z", "2026-03-22T12:00:00Z")})
 	require.Contains(t, r.userNote(), "does not start at midnight")
 	for name, bars := range map[string]bool{"Unique users (last 1d)": false, "Chats": true} {
 		row := findRow(t, r.Rows, name)
@@ -191,7 +197,9 @@ func TestAxisDoesNotPassTheTopOfTheScale(t *testing.T) {
 			for lowest := c.bottom; lowest <= c.top; lowest++ {
 				for highest := lowest; highest <= c.top; highest++ {
 					ticks := axisTicks(c.unit, float64(lowest)/100, float64(highest)/100)
-					require.LessOrEqual(t, 100*ticks[len(ticks)-1], float64(c.top)+1e-6, "values from %d to %d hundredths", lowest, highest)
+					if !(100*ticks[len(ticks)-1] <= float64(c.top)+1e-6) {
+						t.Fatalf("values from %d to %d hundredths have the ticks %v, which pass the top", lowest, highest, ticks)
+					}
 				}
 			}
 		})

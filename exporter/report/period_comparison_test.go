@@ -55,7 +55,9 @@ func TestMonthsOfDifferentLengthAreComparedByDate(t *testing.T) {
 		{"2026-10", "2026-10", "week", [2]float64{144, math.NaN()}},
 		{"2026-04", "2026-06", "month", [2]float64{30 * 24, 31 * 24}},
 	} {
-		all := messages(makeReport(t, hourly("2025-10-01 00:00:00", "2026-12-01 01:00:00"), c.from, c.to, "UTC", c.by))
+		p := parsePeriod(t, c.from, c.to)
+		start, end := p.Previous(p.TimeRange).From.AddDate(0, 0, -1), p.To.Add(time.Hour)
+		all := messages(makeReport(t, hourly(start.Format(time.DateTime), end.Format(time.DateTime)), c.from, c.to, "UTC", c.by))
 		last := all[len(all)-1]
 		require.Equal(t, c.last[0], last[0], c)
 		if math.IsNaN(c.last[1]) {

@@ -71,7 +71,8 @@ func countUsers(acts []act, s timetext.TimeRange) map[string]int {
 // Half of the acts are within an hour of midnight, where a user record's hours in UTC do not tell the date in every time zone.
 func TestUsersOfAnyRunOfDaysAreExact(t *testing.T) {
 	const days = 30
-	for _, name := range []string{"UTC", "Europe/Rome", "Asia/Kolkata", "America/St_Johns", "America/Santiago"} {
+	zones := []string{"Asia/Kolkata", "America/St_Johns", "America/Santiago", "UTC", "Europe/Rome"}
+	for _, name := range shortOr(zones[:2], zones) {
 		t.Run(name, func(t *testing.T) {
 			zone, random := loadZone(t, name), rand.New(rand.NewPCG(3, 4))
 			start := time.Date(2026, 3, 7, 12, 0, 0, 0, zone)
@@ -85,7 +86,7 @@ func TestUsersOfAnyRunOfDaysAreExact(t *testing.T) {
 			now := startOfDate(start, 0, days+2)
 			events := sourceOfActs(zone, acts, now)
 			stored := historyOf(t, events)
-			for i := range 6 {
+			for i := range shortOr(2, 6) {
 				length := 1 + random.IntN(11)
 				first := startOfDate(start, 0, 13+random.IntN(days-12-length))
 				p := periodOf(t, first.Format(time.DateOnly), startOfDate(first, 0, length-1).Format(time.DateOnly), now)
@@ -157,9 +158,9 @@ func TestShortPeriodsAreComparedWithTheSameWeekdaysIfPossible(t *testing.T) {
 		{"2026-03-25", "2026-03-26", "23 to 24 March 2026"}, // the data starts on 20 March
 		{"2026-03-29", "2026-04-04", "22 to 28 March 2026"},
 	} {
-		events := simulated(16, 2, nil)
+		events := simulated(16, shortOr(0.5, 2), nil)
 		events.SinglePass = true
-		for kind, source := range map[string]Source{"replay": events, "history": historyOf(t, simulated(16, 2, nil))} {
+		for kind, source := range map[string]Source{"replay": events, "history": simulatedHistory(t)} {
 			t.Run(c.from+" "+c.to+" "+kind, func(t *testing.T) {
 				r := mustMake(t, source, Options{Period: periodOf(t, c.from, c.to, endOfSimulation)})
 				require.Equal(t, "The previous period is "+c.want+".", r.comparisonNote())

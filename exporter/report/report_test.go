@@ -39,6 +39,22 @@ func simulated(days int, perHour float64, change func(*event.Event)) *Events {
 	}}
 }
 
+// shortOr returns the first input with -short, and otherwise the second.
+func shortOr[T any](short, full T) T {
+	if testing.Short() {
+		return short
+	}
+	return full
+}
+
+// requireSameText is like require.Equal, but prints only the lines that differ.
+func requireSameText(t *testing.T, want, got, name string) {
+	t.Helper()
+	if want != got {
+		t.Fatalf("unexpected result for %s:\n%s", name, golden.Diff(want, got))
+	}
+}
+
 func makeReport(t *testing.T, from Source, first, last, zone string, by ...string) *Report {
 	t.Helper()
 	p, err := ParsePeriod(first, last, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, zone))
@@ -77,8 +93,8 @@ func TestFormatsMatchGoldenFiles(t *testing.T) {
 // phone. Each word of a KPI name must be short enough to fit next to the numbers. The most important KPIs must come first. The
 // browser test measures the page.
 func TestHTMLFitsPhones(t *testing.T) {
-	p := makeReport(t, simulated(6, 20, nil), "2026-03-23", "2026-03-24", "Europe/Rome").Period
-	r, err := Make(t.Context(), simulated(6, 20, nil), Options{Period: p, By: []string{"bot", "channel", "day"}}.Charted())
+	p := periodOf(t, "2026-03-23", "2026-03-24", pageNow.In(loadZone(t, "Europe/Rome")))
+	r, err := Make(t.Context(), simulated(6, shortOr(4.0, 20), nil), Options{Period: p, By: []string{"bot", "channel", "day"}}.Charted())
 	require.NoError(t, err)
 	text := render(t, r.HTML)
 	require.Less(t, len(htmlRow.FindAllString(text, -1)), len(r.Rows)*3/2)
@@ -86,7 +102,7 @@ func TestHTMLFitsPhones(t *testing.T) {
 	for _, line := range htmlRow.FindAllString(fitting.ReplaceAllString(text, ""), -1) {
 		require.LessOrEqual(t, len(htmlCell.FindAllString(line, -1)), 4, line)
 	}
-	for _, m := range collectors.Catalog() {
+	for _, m := range sharedCatalog() {
 		for _, k := range m.KPIs {
 			for word := range strings.FieldsSeq(k.Name) {
 				require.Less(t, len(word), 18, k.Name)
@@ -117,7 +133,7 @@ func TestFormatIntegerSeparatesThousands(t *testing.T) {
 }
 
 func TestCSVAndJSONHaveSameRows(t *testing.T) {
-	r := makeReport(t, simulated(3, 20, nil), "2026-03-21", "2026-03-22", "UTC", "bot", "day")
+	r := makeReport(t, simulated(3, shortOr(4.0, 20), nil), "2026-03-21", "2026-03-22", "UTC", "bot", "day")
 	lines, err := csv.NewReader(strings.NewReader(render(t, r.CSV))).ReadAll()
 	require.NoError(t, err)
 	require.Equal(t, []string{"module", "kpi", "unit", "bot", "day", "value", "previous"}, lines[0])
@@ -149,9 +165,9 @@ func TestGroupedCountsAddUpToPeriodTotal(t *testing.T) {
 		zones, groupings = zones[:1], groupings[:1]
 	}
 	for _, zone := range zones {
-		whole := makeReport(t, simulated(15, 10, nil), "2026-03-22", "2026-04-02", zone)
+		whole := makeReport(t, simulated(15, shortOr(1.0, 10), nil), "2026-03-22", "2026-04-02", zone)
 		for _, by := range groupings {
-			parts := makeReport(t, simulated(15, 10, nil), "2026-03-22", "2026-04-02", zone, by...)
+			parts := makeReport(t, simulated(15, shortOr(1.0, 10), nil), "2026-03-22", "2026-04-02", zone, by...)
 			sums := map[string]float64{}
 			for _, r := range parts.Rows {
 				if !math.IsNaN(r.Value) {
@@ -175,7 +191,7 @@ func TestGroupedCountsAddUpToPeriodTotal(t *testing.T) {
 
 func kpiOf(t *testing.T, r Row) collectors.KPI {
 	t.Helper()
-	for _, m := range collectors.Catalog() {
+	for _, m := range sharedCatalog() {
 		for _, k := range m.KPIs {
 			if m.Title == r.Module && strings.HasPrefix(r.KPI, k.Name) {
 				return k
@@ -191,7 +207,7 @@ func kpiOf(t *testing.T, r Row) collectors.KPI {
 func TestUntrustedNamesAreEscaped(t *testing.T) {
 	names := []string{`=HYPERLINK("http://evil","x")`, "+1+cmd|' /C calc'!A0", "-2+3", "@SUM(1)", "＝1", `a"b,c`, "<script>alert(1)</script>", "gnp.\u202eexe"}
 	i := 0
-	r := makeReport(t, simulated(2, 20, func(e *event.Event) { e.Bot = names[i%len(names)]; i++ }), "2026-03-21", "2026-03-21", "UTC", "bot")
+	r := makeReport(t, simulated(2, shortOr(4.0, 20), func(e *event.Event) { e.Bot = names[i%len(names)]; i++ }), "2026-03-21", "2026-03-21", "UTC", "bot")
 	text := render(t, r.CSV)
 	lines, err := csv.NewReader(strings.NewReader(text)).ReadAll()
 	require.NoError(t, err)
@@ -238,11 +254,11 @@ func TestPeriodWithoutEventsSuggestsValidRange(t *testing.T) {
 		t.Run(month, func(t *testing.T) {
 			p, err := ParsePeriod(month, month, time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 			require.NoError(t, err)
-			_, err = Make(t.Context(), simulated(1, 20, nil), Options{Period: p})
+			_, err = Make(t.Context(), simulated(1, shortOr(2.0, 20), nil), Options{Period: p})
 			require.ErrorContains(t, err, wantErr)
 			try := regexp.MustCompile(`try --from=(\S+) --to=(\S+)$`).FindStringSubmatch(err.Error())
 			require.NotNil(t, try, err)
-			require.NotEmpty(t, makeReport(t, simulated(1, 20, nil), try[1], try[2], "UTC").Rows)
+			require.NotEmpty(t, makeReport(t, simulated(1, shortOr(2.0, 20), nil), try[1], try[2], "UTC").Rows)
 		})
 	}
 }

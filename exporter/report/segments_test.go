@@ -83,7 +83,7 @@ func TestSegmentColumnsThatTheInputLacksAreOmitted(t *testing.T) {
 }
 
 func TestBrokenSegmentComesFirstInEveryFormat(t *testing.T) {
-	for _, tenants := range []int{18, 198, 260} {
+	for _, tenants := range shortOr([]int{260}, []int{18, 198, 260}) {
 		t.Run(fmt.Sprint(tenants+2, " tenants"), func(t *testing.T) {
 			l := healthyTenants(tenants)
 			l.segmentChats(logStart, "tenant-broken", 40, 26)

@@ -65,6 +65,7 @@ func summaryText(t *testing.T, from Source, first, last string, v ChatValue) map
 }
 
 func TestSummaryNamesOnlyTheBotThatChanged(t *testing.T) {
+	testutil.Slow(t)
 	calls, week := 0, time.Date(2026, 3, 27, 0, 0, 0, 0, time.UTC).UnixNano()
 	worse := simulated(14, 20, func(e *event.Event) {
 		if e.Kind == event.LLMCalled {

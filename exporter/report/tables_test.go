@@ -160,7 +160,7 @@ func TestPrometheusAndEventsGiveSameTables(t *testing.T) {
 	have := makeCharted(t, &Prometheus{server, fakeWriter("single"), fakeWriter("merged")}, o)
 	require.Equal(t, fmt.Sprint(want.Tables), fmt.Sprint(have.Tables))
 	require.Equal(t, want.Heatmap, have.Heatmap)
-	require.Equal(t, render(t, want.CSV), render(t, have.CSV))
+	requireSameText(t, render(t, want.CSV), render(t, have.CSV), "the CSV")
 }
 
 // Each of 14 days has 100 chats with one LLM call, of which 10 fail. On one day, 40 fail, and the other

@@ -20,7 +20,11 @@ func TestNoAILeavesChatsUnchanged(t *testing.T) {
 	with := New(c)
 	c.NoAI = true
 	without := New(c)
-	for range 100_000 {
+	events := 100_000
+	if testing.Short() {
+		events = 20_000
+	}
+	for range events {
 		wantAt, want := without.Next()
 		at, e := with.Next()
 		for isAIEvent(e) {
@@ -32,6 +36,7 @@ func TestNoAILeavesChatsUnchanged(t *testing.T) {
 }
 
 func TestAboutThirtyPercentOfEventsAreAIEvents(t *testing.T) {
+	testutil.Slow(t)
 	for seed := range uint64(3) {
 		s := New(Config{Seed: seed, Start: monday})
 		for range 10 {

@@ -13,7 +13,8 @@ import (
 func ExampleConfig_drill() {
 	day := time.Date(2026, 3, 2, 0, 0, 0, 0, time.UTC)
 	s := simulate.New(simulate.Config{
-		Start: day,
+		Start:    day.Add(10 * time.Hour),
+		PeakLoad: 1,
 		Adjust: func(at time.Time, bot, channel string, b *simulate.Behavior) {
 			if bot == "bank" && at.Hour() >= 12 && at.Hour() < 14 {
 				b.HandoverShare, b.AcceptShare, b.CSATMean = 0.6, 0.2, 2.5
@@ -23,7 +24,7 @@ func ExampleConfig_drill() {
 	var requests [24]int
 	for {
 		at, e := s.Next()
-		if at.Sub(day) >= 24*time.Hour {
+		if at.Sub(day) >= 17*time.Hour {
 			break
 		}
 		if e.Bot == "bank" && e.Kind == event.HandoverRequested {

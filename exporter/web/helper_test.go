@@ -211,8 +211,15 @@ func idleEngine(t testing.TB) *exporter.Engine {
 // busyServer returns a server that has applied enough events to populate every metric.
 func busyServer(t testing.TB) *testServer {
 	t.Helper()
-	return run(t, newStream(simulatedMessages(20_000)...), nopStore{})
+	return run(t, newStream(busyMessages()...), nopStore{})
 }
+
+var busyMessages = sync.OnceValue(func() []stream.Message {
+	if testing.Short() {
+		return simulatedMessages(4000)
+	}
+	return simulatedMessages(20_000)
+})
 
 func (r *testServer) waitUntilLive(seq uint64) {
 	r.t.Helper()

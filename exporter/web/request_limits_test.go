@@ -173,7 +173,7 @@ func TestRequestsLeakNoResources(t *testing.T) {
 // Idle clients must neither exhaust the file descriptors nor lock out new clients.
 func TestOldestIdleConnectionIsClosedAtLimit(t *testing.T) {
 	server := httptest.NewUnstartedServer(nil)
-	server.Config = NewServer(busyServer(t).handler, slog.New(slog.DiscardHandler))
+	server.Config = NewServer(run(t, newStream(simulatedMessages(100)...), nopStore{}).handler, slog.New(slog.DiscardHandler))
 	server.Start()
 	defer server.Close()
 	const more = 50

@@ -309,7 +309,11 @@ func TestScrapersSeeZeroOnceAndNoDecrease(t *testing.T) {
 	random := rand.New(rand.NewPCG(seed, seed))
 	dir, s := t.TempDir(), newStream()
 	scrapers := []*scraper{{host: "10.0.0.1"}, {host: "10.0.0.1", port: 1000}, {host: "10.0.0.3", via: random}, {host: "10.0.0.2"}}
-	for start := range 12 {
+	starts := 12
+	if testing.Short() {
+		starts = 4
+	}
+	for start := range starts {
 		t.Run("start", func(t *testing.T) { // the subtest's cleanup stops the exporter
 			store, err := storage.Open(storage.Config{Dir: dir})
 			require.NoError(t, err)
