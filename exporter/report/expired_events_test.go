@@ -7,9 +7,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 // The source has one new user per hour, and the period is the week from 9 November. An event at midnight
@@ -84,4 +86,46 @@ func TestAnyPeriodTakesOnePassAndBoundedSteps(t *testing.T) {
 	}
 	_, err := Make(t.Context(), fixedSource{}, Options{Period: parsePeriod(t, "0001-01-01", ""), By: []string{"day"}})
 	require.ErrorContains(t, err, "more than 40000 days; choose a shorter period")
+}
+
+func TestEachKindOfKPILooksBackItsOwnTime(t *testing.T) {
+	const day = 24 * time.Hour
+	e := newExpiry(inDecember(1), &session.Config{Retention: 20 * day, RecontactWindow: 2 * day})
+	rollingNewUsers := collectors.UniqueUsers
+	rollingNewUsers.Lookback = collectors.EarlierVisits
+	newUsers := rollingNewUsers.Where(collectors.Window, periodWindow)
+	for name, c := range map[string]struct {
+		kpi             *collectors.KPI
+		right, complete float64 // the first days that are not wrong and not partial
+	}{
+		"repeat contacts":   {&collectors.ChatsWithoutRecontact, 3, 3},
+		"rolling users":     {&collectors.UniqueUsers, 4, 4},
+		"new users":         {&newUsers, 8, 21},
+		"rolling new users": {&rollingNewUsers, 11, 24},
+	} {
+		for _, early := range []float64{0, 0.01} {
+			assert.Equal(t, early > 0, e.isWrong(c.kpi, decemberRange(c.right-early, c.right+1-early), 4*day), name)
+			assert.Equal(t, early > 0, e.isPartial(c.kpi, decemberRange(c.complete-early, c.complete+1-early), 4*day), name)
+		}
+	}
+	assert.False(t, e.isWrong(&collectors.Chats, decemberRange(0, 2), day))
+
+	filled := decemberRange(3, 5)
+	e.filled = &filled
+	for from, want := range map[float64]bool{2: false, 2.5: true, 4.5: true, 5: false} {
+		assert.Equal(t, want, e.isWrong(&newUsers, decemberRange(from, from+1), day), from)
+	}
+	assert.True(t, e.isWrong(&rollingNewUsers, decemberRange(1, 5), day))
+	assert.False(t, e.isWrong(&rollingNewUsers, decemberRange(1, 5.5), day), "the value is read after the filled days")
+}
+
+func TestExpiryNoteSaysWhichPeriodLacksVisits(t *testing.T) {
+	for from, rest := range map[float64]string{
+		10: ", so new and returning users are not compared with the previous period.", 15: ".",
+	} {
+		filled := decemberRange(from, 22)
+		r := weekReport(&Result{expired: &expiry{oldest: inDecember(2), userRetention: 1000 * time.Hour, filled: &filled}})
+		assert.Equal(t, "Events before 2 December 2026, 00:00 had expired from the stream when the exporter counted the days up to "+
+			"22 December 2026, 00:00. Users whose last visit was earlier count as new"+rest, r.expiryNote())
+	}
 }

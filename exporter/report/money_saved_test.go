@@ -6,6 +6,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -109,4 +110,58 @@ func (s metricsOnly) Read(ctx context.Context, q *Query) (*Result, error) {
 
 func TestMoneySavedSaysIfItIncludesBadlyRatedChats(t *testing.T) {
 	require.Contains(t, savingsText(t, metricsOnly{replayOf(containedChat(10, "a"))}), "Badly rated chats count too")
+}
+
+// ratedSource adds badly rated chats to the result of a Source.
+type ratedSource struct {
+	Source
+	rated []BadlyRated
+}
+
+func (s ratedSource) Read(ctx context.Context, q *Query) (*Result, error) {
+	result, err := s.Source.Read(ctx, q)
+	if err == nil {
+		result.Summary.BadlyRated = s.rated
+	}
+	return result, err
+}
+
+func TestMoneySavedHasExactValuesForBothPeriods(t *testing.T) {
+	source := ratedSource{fixedSource{
+		"Chats without repeat contact": {"shop": {10, 70}, "bank": {nan, 30}},
+		"LLM cost by currency":         {"shop|EUR": {5, 12}, "bank|EUR": {nan, 8}, "shop|USD": {7, 0}, "shop|CHF": {0, 0}},
+		"Unpriced LLM calls":           {"shop": {1, 0}},
+	}, []BadlyRated{{Closed: 15, CameBack: 1}, {Closed: 30, CameBack: 4}}}
+	o := Options{Period: weekReport(nil).Period, By: []string{"bot"}, Value: ChatValue{2.5, "EUR"}}
+	assert.Equal(t, [][]string{
+		{"Net savings in EUR", "165.00", "-5.00", "+3400%"}, // (100 - 30 + 4) * 2.50 - 20
+		{"LLM cost in USD (not subtracted)", None, "7.00", ""},
+		{"LLM cost of a chat without repeat contact in EUR", "0.20", "0.50", "-60%"},
+		{"LLM cost of a chat without repeat contact in USD", None, "0.70", ""},
+		{"Unpriced LLM calls", "0", "1", "-100%"},
+		{"Badly rated chats (not counted)", "30", "15", "+100%"},
+	}, cellTexts(mustMake(t, source, o).moneySaved()))
+	assert.Equal(t, [][]string{
+		{"Net savings in EUR", "165.00", None, ""},
+		{"LLM cost of a chat without repeat contact in EUR", "0.20", None, ""},
+		{"Badly rated chats (not counted)", "30", None, ""},
+	}, cellTexts(mustMake(t, partialSource{source, decemberRanges(10, 30)}, o).moneySaved()))
+}
+
+func TestMoneySavedNamesTheConfiguredRecontactWindow(t *testing.T) {
+	for minutes, want := range map[time.Duration]string{90: "90 minutes", 60: "1 hour", 36 * 60: "36 hours", 48 * 60: "2 days"} {
+		o := Options{Period: weekReport(nil).Period, Value: ChatValue{1, "EUR"}, RecontactWindow: minutes * time.Minute}
+		assert.Contains(t, mustMake(t, fixedSource{}, o).moneySaved().Note, "did not return within "+want+".")
+	}
+}
+
+func TestBadRatingsCountInTheirSpanAndFilter(t *testing.T) {
+	b := newBooks(nil, &Query{Filter: Pair{"shop", "web"}, Summary: &Query{BadlyRated: true, Spans: decemberRanges(1, 2, 2, 3)}}, nil)
+	for day, chats := range map[float64]int64{1: 1, 1.5: 2, 2: 4, 2.5: -8, 3: 16, 3.5: 32} {
+		for _, p := range []Pair{{"shop", "web"}, {"shop", "voice"}, {"bank", "web"}} {
+			b.addBadlyRated(p, false, inDecember(day).UnixNano(), chats)
+			b.addBadlyRated(p, true, inDecember(day).UnixNano(), 10*chats)
+		}
+	}
+	require.Equal(t, []BadlyRated{{6, 60}, {8, 80}}, b.badlyRated)
 }

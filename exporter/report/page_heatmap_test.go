@@ -1,12 +1,14 @@
 package report
 
 import (
+	"fmt"
 	"testing"
 	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -83,4 +85,27 @@ func TestReportOfOneDayDoesNotCompareWeekdays(t *testing.T) {
 	assert.Contains(t, page, "The busiest hour of the day is <b>09:00 to 10:00 (2 messages)</b>.")
 	assert.Contains(t, page, `abbr="Monday"`)
 	assert.NotRegexp(t, `busiest weekday|The peak|abbr="Tuesday"|<tfoot>`, page)
+}
+
+func TestBusiestHourSaysThatItIsTied(t *testing.T) {
+	for other, want := range map[int]string{9: "09:00", 10: "09:00 (tied)", 23: "09:00 (tied)"} {
+		r := weekReport(&Result{})
+		r.Rows = []Row{{KPI: collectors.MessagesByHour.Name}}
+		r.Heatmap = &[7][24]float64{monday: {9: 14}}
+		r.Heatmap[sunday][other] = 14
+		assert.Equal(t, want, newPageBuilder(r, nil).busiestHour().Item)
+	}
+}
+
+func TestTrafficStartsWithTheTimeOfTheFirstEvent(t *testing.T) {
+	for first, want := range map[float64]float64{13: 14, 15: 15, 16.5: 16} {
+		r := weekReport(&Result{Coverage: decemberRanges(16, 17, 18, 30), First: inDecember(first)})
+		assert.Equal(t, fmt.Sprint(decemberRanges(want, 17, 18, 21)), fmt.Sprint(r.spansWithData()))
+	}
+}
+
+func TestAveragesOfHoursAndDaysWithUnequalOccurrences(t *testing.T) {
+	w := weeklyTraffic{messages: &[7][24]float64{{30, 7}, {6}, {100}}, occurrences: [7][24]float64{{3, 1}, {1}}}
+	assert.Equal(t, average{9, true}, w.ofHour(0))
+	assert.Equal(t, average{17, true}, w.ofDay(monday))
 }

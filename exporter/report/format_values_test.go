@@ -1,0 +1,65 @@
+package report
+
+import (
+	"io"
+	"math"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
+
+func TestValuesHaveThePrecisionOfTheirUnit(t *testing.T) {
+	for unit, cases := range map[collectors.Unit]map[float64]string{
+		collectors.UnitMoney:   {0: "0.00", 1e-13: "0.00", 2e-9: "0.0000000020", 0.00012: "0.00012", -0.0099: "-0.0099", 0.01: "0.01"},
+		collectors.UnitSeconds: {59.44: "59.4s", 60.4: "1m0s"},
+		collectors.UnitMean:    {1.234: "1.23", math.Inf(1): None},
+	} {
+		for v, want := range cases {
+			assert.Equal(t, want, FormatValue(unit, v))
+		}
+	}
+}
+
+func TestChangeOfSmallAndNegativeValues(t *testing.T) {
+	for want, row := range map[changeView]*Row{
+		{Text: "+75%", Direction: "up"}:    {Unit: collectors.UnitMoney, Previous: -4, Value: -1},
+		{Text: "-50%", Direction: "down"}:  {Unit: collectors.UnitMoney, Previous: 0.0004, Value: 0.0002},
+		{Text: "+100%", Direction: "up"}:   {Unit: collectors.UnitMean, Previous: 0.02, Value: 0.04},
+		{Text: "-0.01", Direction: "down"}: {Unit: collectors.UnitScore, Previous: 4.01, Value: 4},
+		{Text: "±0%"}:                      {Unit: collectors.UnitCount, Previous: 1000, Value: 1004},
+	} {
+		assert.Equal(t, want, newChangeView(row, ""))
+	}
+}
+
+func TestSmallAverageHasADecimalPlace(t *testing.T) {
+	for a, want := range map[average]string{
+		newAverage(1, 1): "1 message", newAverage(1, 3): "0.3 messages on average", newAverage(19, 2): "9.5 messages on average",
+		newAverage(21, 2): "11 messages on average", newAverage(1200, 0.5): "1\u202f200 messages", newAverage(1, 0): "no data",
+	} {
+		assert.Equal(t, want, a.describe())
+	}
+}
+
+func TestNamesAreCutAfterSixtyCharacters(t *testing.T) {
+	start := strings.Repeat("é", 59)
+	assert.Equal(t, start+"a", truncateName(start+"a"))
+	assert.Equal(t, start+"…", truncateName(start+"ab"))
+}
+
+func TestTabSeparatedCellIsAlsoEscapedAfterCommas(t *testing.T) {
+	require.Equal(t, "'=1, '=2;'@3,b", EscapeTabSeparatedFormula("=1, =2;@3,b"))
+}
+
+func TestEveryFormatReturnsWriteErrors(t *testing.T) {
+	r := chartedReport(t, fixedSource{}, "2026-12-07", "2026-12-09")
+	_, closed := io.Pipe()
+	require.NoError(t, closed.Close())
+	for i, write := range []func(io.Writer) error{r.CSV, new(Sheet).CSV, r.JSON, r.Table, r.HTML} {
+		assert.ErrorIs(t, write(closed), io.ErrClosedPipe, i)
+	}
+}

@@ -1,0 +1,35 @@
+package report
+
+import (
+	"io"
+	"regexp"
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
+)
+
+func TestServedPageHasTheControlsOfItsSelection(t *testing.T) {
+	c := Controls{From: "now-1w/w", To: "2026-12-13", Bot: "shop", Channel: "sms", Bots: []string{"bank", "shop"},
+		Channels: []string{"web"}, Now: pageNow}
+	r := chartedReport(t, fixedSource{"Chats": {"bank": {1, 2}}}, c.From, c.To)
+	page := render(t, func(w io.Writer) error { return r.Page(w, c) })
+	golden.File(t, "testdata/controls.html", regexp.MustCompile(`(?s)<body>.*</header>|<body>.*</form>`).FindString(page)+"\n")
+	const period = `from=now-1w%2Fw&amp;to=2026-12-13"[^>]*>`
+	for _, link := range []string{
+		"shop&amp;channel=sms&amp;format=csv&amp;" + period + "[^<]*CSV", "shop&amp;channel=sms&amp;format=json&amp;" + period + "[^<]*JSON",
+		"bank&amp;channel=sms&amp;" + period + "bank",
+	} {
+		assert.True(t, regexp.MustCompile(`report\?bot=`+link).MatchString(page), "the page must have the link %s", link)
+	}
+	assert.Empty(t, c.view(decemberRange(7, 14)).ReloadURL)
+	c.InProgress = true
+	assert.Equal(t, "report?bot=shop&channel=sms&from=now-1w%2Fw&to=2026-12-13", c.view(decemberRange(7, 14)).ReloadURL)
+	for _, selected := range decemberRanges(7.5, 14, 7, 13.5) {
+		v := c.view(selected)
+		assert.Equal(t, []string{"text", c.From, c.To}, []string{v.FieldType, v.From, v.To})
+		assert.False(t, slices.ContainsFunc(v.Presets, func(l link) bool { return l.Current }))
+	}
+}

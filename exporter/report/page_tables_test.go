@@ -1,0 +1,59 @@
+package report
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// risingTable returns a table whose last row has the largest values.
+func risingTable(rows, columns int) Table {
+	table := Table{Columns: make([]TableColumn, columns)}
+	for i := range rows {
+		table.Rows = append(table.Rows, slices.Repeat([]Cell{{Value: float64(i)}}, columns))
+	}
+	return table
+}
+
+func TestTableViewFollowsTheSizeOfTheTable(t *testing.T) {
+	var b pageBuilder
+	for columns, want := range map[int]string{4: "", 5: "wide", 6: "wide", 7: "full"} {
+		assert.Equal(t, want, b.table(risingTable(2, columns), 0).Width)
+	}
+	assert.Empty(t, b.table(risingTable(200, 1), 0).Note)
+	assert.Equal(t, "Showing the 200 first rows out of 201.", b.table(risingTable(201, 1), 0).Note)
+	assert.False(t, b.table(risingTable(7, 1), -1).Expandable)
+	assert.True(t, b.table(risingTable(8, 1), 0).Expandable)
+}
+
+func TestWorstFirstTableKeepsOnlyItsOutliersVisible(t *testing.T) {
+	table := risingTable(9, 2)
+	table.WorstFirst = true
+	table.Outliers = []Outlier{{Row: 7, Column: 1}}
+	rows := new(pageBuilder).table(table, 2).Rows
+	assert.Equal(t, rowView{Cells: []cellView{{Value: "7", Bar: 78.8}, {Value: "7", Worse: true}}}, rows[7])
+	assert.True(t, rows[8].Folded)
+}
+
+func TestCardShowsThreeFigures(t *testing.T) {
+	c := newPageBuilder(weekReport(&Result{}), nil).card(make([]Row, 5))
+	require.Equal(t, []int{3, 2}, []int{len(c.Figures), c.More})
+}
+
+func TestHighlightNamesTheLargestItem(t *testing.T) {
+	for _, c := range []struct {
+		rows        []Row
+		item, value string
+	}{
+		{[]Row{{Item: "a", Value: 1}}, "a", "1 chat"},
+		{[]Row{{Item: "a", Value: 1}, {Item: "b", Value: 2}, {Item: "c", Value: 2}}, "b (tied)", "2 chats"},
+		{[]Row{{Item: "a", Value: 1}, {Item: "unknown", Value: 2}}, "unknown", "2 chats"},
+		{[]Row{{Item: "unknown", Value: 2}}, "", ""},
+		{[]Row{{Item: "a"}}, "", ""},
+	} {
+		h := newPageBuilder(&Report{Sheet: Sheet{Rows: c.rows}}, nil).largestItem("Top", "", "chat", "chats")
+		assert.Equal(t, []string{c.item, c.value}, []string{h.Item, h.Value})
+	}
+}

@@ -1,0 +1,111 @@
+package report
+
+import (
+	"context"
+	"io"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/client_golang/api/prometheus/v1"
+	"github.com/prometheus/common/model"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// answer makes a query return the sample at the given minutes of 14 December.
+func (s *fakePrometheus) answer(query string, one *model.Sample, minutes ...time.Duration) {
+	_, query, _ = strings.Cut(query, " ")
+	for _, minute := range minutes {
+		key := sampleKey(" "+query, inDecember(14).Add(minute*time.Minute))
+		s.numbers[key] = append(s.numbers[key], one)
+	}
+}
+
+// eventfulHours returns a server with alerts and a release in the first three hours of 14 December, and a query for that time.
+func eventfulHours() (*fakePrometheus, *Query) {
+	s := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: decemberRanges(13.99, 15)}
+	part := Query{KPIs: []collectors.KPI{collectors.Chats}, Spans: decemberRanges(14, 14.0625, 14.0625, 14.125)}
+	q := &Query{Period: decemberRange(14, 14.125), Previous: decemberRange(13.875, 14), KPIs: part.KPIs, Spans: part.Spans,
+		Summary: &part, Tables: &part, Releases: releaseCount(collectors.Catalog())}
+	chats, _ := fakeWriter("single").Report(collectors.Chats, 90*time.Minute, "")
+	s.answer(chats, sample(1), 180)
+	releases, _ := fakeWriter("single").Report(collectors.Number("Releases", "", q.Releases), 10*time.Minute, "", metric.Bot)
+	s.answer(releases, sample(0, "bot", "shop"), 5, 35)
+	s.answer(releases, sample(1, "bot", "shop"), 40, 45)
+	for bot, minutes := range map[string][]time.Duration{"shop": {5, 10, 15, 25, 60, 90}, "bank": {30, 60, 180}, "desk": nil} {
+		labels := []string{"alertname", "BotSilent", "bot", bot}
+		s.answer("alerts 3h0m0s true", sample(2, labels...), 180)
+		s.answer("alerts 3h0m0s false", sample(float64(300*len(minutes)), labels...), 180)
+		s.answer("alerts 5m0s false", sample(300, labels...), minutes...)
+	}
+	return s, q
+}
+
+func TestPrometheusDatesAlertsAndReleases(t *testing.T) {
+	server, q := eventfulHours()
+	result, err := (&Prometheus{API: server, Writer: fakeWriter("single")}).Read(t.Context(), q)
+	require.NoError(t, err)
+	assert.Equal(t, []Release{{"shop", inDecember(14).Add(40 * time.Minute)}}, result.Releases)
+	r := weekReport(result)
+	r.filter.Channel = "web"
+	r.Tables = []Table{r.alerts()}
+	assert.Equal(t, []string{
+		"Name|Times fired|Total duration|Started",
+		"shop: Not Responding|2|30m|14 Dec 00:00, 14 Dec 00:20, 14 Dec 00:55, …",
+		"bank: Not Responding|2|15m|14 Dec 00:25, 14 Dec 00:55, 14 Dec 02:55",
+		"desk: Not Responding|2|0s|–",
+	}, tableLines(r, "Alerts"))
+	assert.Equal(t, "The alerts of a bot cover all of its channels.", r.alerts().Note)
+	assert.Equal(t, "No alerts fired in this period.", weekReport(&Result{}).alerts().Note)
+}
+
+func TestTimelineOfALongPeriodHasLongerStepsAndSeveralQueries(t *testing.T) {
+	for days, minutes := range map[float64]time.Duration{8: 5, 9: 10, 365: 215} {
+		assert.Equal(t, minutes*time.Minute, timelineStep(decemberRange(0, days)))
+	}
+	p := Prometheus{API: &fakePrometheus{alerts: map[string]model.Vector{"always": {sample(1)}}}}
+	for _, days := range []float64{32, 70} {
+		found, err := p.positiveSpans(t.Context(), "always", decemberRange(0, days), 24*time.Hour)
+		require.NoError(t, err)
+		assert.Equal(t, decemberRanges(0, days), found[alertID{}])
+	}
+}
+
+// failingOnce is a Prometheus server on which one request fails.
+type failingOnce struct {
+	*fakePrometheus
+	remaining int // the requests before the failure
+}
+
+func (s *failingOnce) next() *fakePrometheus {
+	s.remaining--
+	if s.remaining == -1 {
+		return &fakePrometheus{err: io.ErrUnexpectedEOF}
+	}
+	return s.fakePrometheus
+}
+
+func (s *failingOnce) Query(ctx context.Context, q string, at time.Time, _ ...v1.Option) (model.Value, v1.Warnings, v1.Infos, error) {
+	return s.next().Query(ctx, q, at)
+}
+
+func (s *failingOnce) QueryRange(ctx context.Context, q string, r v1.Range, _ ...v1.Option) (model.Value, v1.Warnings, v1.Infos, error) {
+	return s.next().QueryRange(ctx, q, r)
+}
+
+func TestAnyFailedRequestFailsTheReport(t *testing.T) {
+	server, q := eventfulHours()
+	for request := 0; ; request++ {
+		failing := &failingOnce{server, request}
+		_, err := (&Prometheus{API: failing, Writer: fakeWriter("single")}).Read(t.Context(), q)
+		if failing.remaining >= 0 {
+			require.NoError(t, err)
+			return
+		}
+		require.ErrorIs(t, err, io.ErrUnexpectedEOF, "request %d", request)
+	}
+}

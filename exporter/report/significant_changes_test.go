@@ -1,0 +1,115 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// containmentByDay returns a report on the days from 7 December. The previous rate is based on 1,000 chats.
+func containmentByDay(t *testing.T, previous float64, rates, chats []float64) *Report {
+	t.Helper()
+	var contained, total float64
+	for i := range rates {
+		contained += zeroIfUnknown(rates[i]) * chats[i]
+		total += chats[i]
+	}
+	return chartedReport(t, fixedSource{
+		"Containment rate":          {"shop": append([]float64{previous, contained / total}, rates...)},
+		"cases of Containment rate": {"shop": append([]float64{1000, total}, chats...)},
+	}, "2026-12-07", fmt.Sprintf("2026-12-%02d", 6+len(rates)), "bot")
+}
+
+func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
+	even := []float64{1000, 1000, 1000}
+	busyTuesday := []float64{1000, 4000, 1000}
+	lasting := timetext.TimeRange{To: inDecember(10)}
+	for name, c := range map[string]struct {
+		previous     float64
+		rates, chats []float64
+		want         string
+		span         timetext.TimeRange
+	}{
+		"just below five deviations": {previous: 0.5, rates: []float64{0.55, 0.39, 0.56}, chats: even},
+		"just above five deviations": {0.5, []float64{0.55, 0.385, 0.565}, even, "0.500 to 0.385 on Tuesday, 8 December", decemberRange(8, 9)},
+		"two days":                   {0.5, []float64{0.7, 0.3}, even[:2], "0.500 to 0.300 on Tuesday, 8 December", decemberRange(8, 9)},
+		"worst day first":            {0.5, []float64{0.3, 0.35, 0.85}, even, "0.500 to 0.300 on Monday, 7 December", decemberRange(7, 8)},
+		"worst day last":             {0.5, []float64{0.35, 0.85, 0.3}, even, "0.500 to 0.300 on Wednesday, 9 December", decemberRange(9, 10)},
+		"other days within chance":   {0.5, []float64{0.453, 0.1, 0.453}, busyTuesday, "0.500 to 0.218", decemberRange(8, 9)},
+		"other days worse too":       {0.5, []float64{0.45, 0.1, 0.45}, busyTuesday, "0.500 to 0.217", lasting},
+		"no bad day":                 {0.5, []float64{0.44, 0.44, 0.44}, even, "0.500 to 0.440", lasting},
+		"earlier days weighted by their chats": {nan, []float64{0.4, nan, 0.8, 0.2}, []float64{1000, 0, 3000, 500},
+			"0.700 to 0.200 on Thursday, 10 December", decemberRange(10, 11)},
+		"earlier days too small": {previous: nan, rates: []float64{0.7, 0.5}, chats: []float64{40, 5000}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			worse := containmentByDay(t, c.previous, c.rates, c.chats).summary().worse.changes
+			if c.want == "" {
+				require.Empty(t, worse)
+				return
+			}
+			require.Len(t, worse, 1)
+			assert.Equal(t, c.want, strings.TrimSpace(fmt.Sprintf("%.3f to %.3f %s", worse[0].Previous, worse[0].Value, worse[0].when)))
+			assert.Equal(t, c.span.String(), worse[0].span.String())
+		})
+	}
+}
+
+func TestVerdictNeedsTwoAndAHalfDeviations(t *testing.T) {
+	const unchanged = "What got worse or better: No rate or score of any bot changed significantly from the previous period."
+	for rate, want := range map[float64][]string{
+		0.443: {"worse", "What got worse: ", "#chart-containment-rate"},
+		0.445: {"", unchanged},
+		0.555: {"", unchanged},
+		0.557: {"better", "What got worse: No rate or score got significantly worse.", "What got better: ", "#kpi-containment-rate"},
+	} {
+		r := containmentByDay(t, 0.5, []float64{rate, rate}, []float64{500, 500})
+		row := findRow(t, r.Rows, "Containment rate")
+		got := []string{r.verdict(&row)}
+		for _, list := range r.page(nil).Overview.Changes {
+			got = append(got, list.Title+": "+list.Note)
+			for _, entry := range list.Entries {
+				got = append(got, entry.URL)
+			}
+		}
+		assert.Equal(t, want, got, rate)
+		r.By = []string{"channel"}
+		assert.Empty(t, r.verdict(&row), "a channel with the name of a bot has another sample size")
+	}
+}
+
+func TestSampleOfAllBotsIsTheSumOfTheKnownSamples(t *testing.T) {
+	k := kpiByBot{samples: indexSamples([]Row{
+		{Group: []string{"a"}, Value: 1, Previous: 20}, {Group: []string{"b"}, Value: 2, Previous: nan},
+		{Group: []string{"c"}, Value: nan, Previous: 40}, {Group: []string{"a"}, Item: "tone", Value: 7, Previous: 8},
+	})}
+	assert.Equal(t, &Row{Value: 3, Previous: 60}, k.sampleOf(&Row{}))
+	assert.Equal(t, &Row{Value: 7, Previous: 8}, k.sampleOf(&Row{Item: "tone"}))
+	assert.True(t, math.IsNaN(k.improvement(&Row{}, k.sampleOf(&Row{Group: []string{"d"}}))))
+}
+
+func TestSummaryKeepsTheEightLargestChangesInEitherDirection(t *testing.T) {
+	source := fixedSource{"Containment rate": {}, "cases of Containment rate": {}}
+	for bot, rate := range []float64{0.4, 0.9, 0.2, 0.7, 0.05, 0.35, 0.75, 0.15, 0.15} {
+		source["Containment rate"][strconv.Itoa(bot)] = []float64{0.5, rate}
+		source["cases of Containment rate"][strconv.Itoa(bot)] = []float64{1000, 1000}
+	}
+	r := chartedReport(t, source, "2026-12-07", "2026-12-09", "bot")
+	var got []string
+	for _, list := range r.page(Controls{Now: pageNow}.view(r.Period.TimeRange)).Overview.Changes {
+		bots := ""
+		for _, entry := range list.Entries {
+			bots += entry.Bot
+			assert.Equal(t, "report?bot="+entry.Bot+"#kpi-containment-rate", entry.URL)
+		}
+		got = append(got, list.Verdict, bots, list.Note)
+	}
+	require.Equal(t, []string{"worse", "47825", "", "better", "163", "Showing the 8 most significant changes out of 9."}, got)
+}
