@@ -6,9 +6,11 @@ import (
 	"hash/crc32"
 	"os"
 	"path/filepath"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -114,4 +116,66 @@ func FuzzDecode(f *testing.F) {
 			require.Less(t, group, len(day.Groups))
 		}
 	})
+}
+
+// distinctDay returns a day with a different value in each field, in the order of the file.
+func distinctDay() *Day {
+	return &Day{
+		Label: Label{Range{1, Step(301).Start()}, 3, 3600}, KnownSince: 4, UsersSince: 5, Series: []string{"a", "b"},
+		Changes: []Point{{0, 300, 6}, {0, 290, -7}, {0, 45, 20}, {seriesCell(1, observations), 280, 8}},
+		Groups:  []Group{{}, {session.CohortActive, "shop", "web", "mobile", "safari"}},
+		Visits:  []Point{{groupCell(1, 2, 3), 270, 9}}, BadRatings: []Point{{groupCell(0, 1, 4), 260, 10}},
+		Releases: []Release{{"bank", 11}}, Stalls: Stalls{{12, 13}},
+	}
+}
+
+func TestOneDecoderReturnsEachDayAsItWasWritten(t *testing.T) {
+	var d Decoder
+	for _, want := range []*Day{distinctDay(), {Series: []string{"c"}}, distinctDay(), distinctDay()} {
+		got, err := d.Decode(want.file(), true)
+		require.NoError(t, err)
+		require.Equal(t, want, got)
+	}
+	got, err := d.Decode(distinctDay().file(), false)
+	require.NoError(t, err)
+	assert.Equal(t, []Point{{0, 300, 19}, {seriesCell(1, observations), 300, 8}}, got.Changes)
+	assert.Equal(t, []Point{{groupCell(1, 2, 3), 300, 9}}, got.Visits)
+	assert.Equal(t, []Point{{groupCell(0, 1, 4), 300, 10}}, got.BadRatings)
+	_, err = d.Decode(File{Read: func() ([]byte, error) { return nil, os.ErrPermission }}, true)
+	require.ErrorIs(t, err, os.ErrPermission)
+}
+
+func TestInconsistentFileWithAValidChecksumIsDamaged(t *testing.T) {
+	label := distinctDay().Label
+	withChecksum := func(data []byte) []byte {
+		return binary.LittleEndian.AppendUint32(data, crc32.Checksum(data, castagnoli))
+	}
+	files := map[string][]byte{
+		"only the magic": withChecksum([]byte(magic)), "another magic": withChecksum([]byte("ANOTHER FILE TYPE")),
+		"further bytes": withChecksum(distinctDay().encode()),
+	}
+	for name, spoil := range map[string]func(*Day){
+		"unknown field":          func(d *Day) { d.Changes[0].cell = seriesCell(0, fields) },
+		"visit without a group":  func(d *Day) { d.Visits[0].cell = groupCell(2, 0, 0) },
+		"rating without a group": func(d *Day) { d.BadRatings[0].cell = groupCell(2, 0, 0) },
+		"step of another day":    func(d *Day) { d.Changes[2].Step-- },
+	} {
+		d := distinctDay()
+		spoil(d)
+		files[name] = d.encode()
+	}
+	for i, name := range []string{"series", "totals", "steps"} {
+		blocks := distinctDay().encodeBlocks()
+		blocks[i] = append(blocks[i], 0)
+		files["long "+name] = assemble(label, blocks)
+	}
+	blocks := distinctDay().encodeBlocks()
+	blocks[0] = (&Day{Series: []string{"a"}}).encodeBlocks()[0]
+	files["unknown series"] = assemble(label, blocks)
+	for name, data := range files {
+		_, err := new(Decoder).Decode(InMemory(label, data), strings.Contains(name, "step"))
+		require.ErrorIs(t, err, ErrDamaged, name)
+		_, err = new(Decoder).Decode(InMemory(label, data), true)
+		require.ErrorIs(t, err, ErrDamaged, name)
+	}
 }

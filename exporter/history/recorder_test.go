@@ -2,12 +2,17 @@ package history
 
 import (
 	"bytes"
+	"fmt"
+	"maps"
 	"math"
 	"math/rand/v2"
+	"slices"
 	"strconv"
+	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -15,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 var start = time.Date(2026, 3, 27, 9, 0, 0, 0, time.UTC)
@@ -118,7 +124,11 @@ func TestRestartsAndReadsDoNotChangeTheFiles(t *testing.T) {
 	}
 	want := contents(t, steady.Unstored(end.UnixNano()))
 	require.Len(t, want, 5)
-	require.Equal(t, want, contents(t, restarted.Unstored(end.UnixNano())))
+	got := contents(t, restarted.Unstored(end.UnixNano()))
+	require.Equal(t, slices.Sorted(maps.Keys(want)), slices.Sorted(maps.Keys(got)))
+	for name := range want {
+		require.True(t, bytes.Equal(want[name], got[name]), "the file %s differs", name)
+	}
 }
 
 func TestDaysFollowDaylightSavingTime(t *testing.T) {
@@ -225,4 +235,117 @@ func TestReportsReadOnlyLevelsAtTheEndOfAPeriod(t *testing.T) {
 	for _, s := range reportedSeries() {
 		require.Equal(t, s.AtEnd(), IsLevel(s.Metric), s.Metric.Name)
 	}
+}
+
+// afterHours returns the stream time that is the given number of hours after start. Midnight in UTC is after 15 hours.
+func afterHours(hours time.Duration) int64 { return start.Add(hours * time.Hour).UnixNano() }
+
+func decoded(t *testing.T, f File) *Day {
+	t.Helper()
+	day, err := new(Decoder).Decode(f, true)
+	require.NoError(t, err)
+	return day
+}
+
+func TestRecorderCountsEachChangeInItsStep(t *testing.T) {
+	c := newCounter(collectors.Defaults())
+	c.StartsLate(afterHours(0))
+	for i, e := range []event.Event{
+		{Kind: event.MessageUser, Device: "mobile", Browser: "safari"}, {Kind: event.MessageBot}, {Kind: event.CSATSubmitted, Score: 1},
+		{Kind: event.ChatEnded}, {Kind: event.Custom, Key: "release"}, {Kind: event.Custom, Key: "order"},
+	} {
+		e.Bot, e.Channel, e.Chat, e.User, e.ID = "shop", "web", "c", "u", strconv.Itoa(i)
+		c.set.Apply(start.Add(time.Duration(i)*(10*time.Minute+time.Second/4)).UnixNano(), &e, nil)
+	}
+	var text strings.Builder
+	users := collectors.UniqueUsers.Numerator.Series[0].Metric
+	clock := func(s Step) string { return time.Unix(0, s.Start()).UTC().Format("15:04") }
+	for _, f := range c.Unstored(afterHours(26)) {
+		day := decoded(t, f)
+		fmt.Fprintln(&text, f.Name(), day.KnownSince, day.UsersSince, day.Releases)
+		for _, p := range day.Changes {
+			series, field := p.Series()
+			name, labels := SplitSeries(day.Series[series])
+			if name == collectors.Events.Name || name == users.Name || strings.Contains(name, "chat_duration") {
+				fmt.Fprintln(&text, clock(p.Step), name, labels, []string{"whole", "billionths", "observations"}[field], p.N)
+			}
+		}
+		for _, p := range day.Visits {
+			group, date, _ := day.Visit(p)
+			fmt.Fprintln(&text, clock(p.Step), "visit", day.Groups[group], date, p.N)
+		}
+		for _, p := range day.BadRatings {
+			group, cameBack, at := day.BadRating(p)
+			fmt.Fprintln(&text, clock(p.Step), "bad rating", day.Groups[group].Bot, day.Groups[group].Channel, cameBack, clock(at), p.N)
+		}
+	}
+	golden.File(t, "testdata/one_chat.txt", text.String())
+	assert.Equal(t, Stalls{{afterHours(0), start.Add(40 * time.Minute).UnixNano()}}, sampleDay().Stalls)
+}
+
+func TestGapNeedsAnInterruptionOfMoreThanOneStep(t *testing.T) {
+	c := newCounter(collectors.Defaults())
+	assert.Empty(t, c.Unstored(afterHours(1)))
+	for _, after := range []time.Duration{0, Resolution, 2*Resolution + 1} {
+		c.Interrupt()
+		c.send(start.Add(after))
+	}
+	c.send(start.Add(time.Hour + time.Minute))
+	c.Interrupt()
+	c.send(start.Add(time.Hour + 2*time.Minute))
+	c.send(start.Add(2 * time.Hour))
+	c.Interrupt()
+	first := afterHours(0)
+	assert.Equal(t, []Range{{first - 1, first + int64(Resolution)}, {first + int64(2*Resolution), afterHours(2)}},
+		rangesOf(c.Unstored(afterHours(3))))
+}
+
+func TestDaysSaySinceWhenEventsAndUsersAreKnown(t *testing.T) {
+	c := newCounter(collectors.Defaults())
+	known := afterHours(15 - 7*24)
+	c.StartsLate(known)
+	c.UsersForgotten()
+	c.send(start)
+	c.send(start.Add(24 * time.Hour))
+	c.UsersForgotten()
+	c.send(start.Add(48 * time.Hour))
+	c.Restart(c.cfg)
+	c.send(start.Add(50 * time.Hour))
+	var got [][2]int64
+	for _, f := range c.Unstored(0) {
+		day := decoded(t, f)
+		got = append(got, [2]int64{day.KnownSince, day.UsersSince})
+	}
+	assert.Equal(t, [][2]int64{{known, afterHours(0)}, {0, afterHours(24)}, {0, afterHours(24)}, {0, afterHours(50)}}, got)
+}
+
+func TestFinishedDaysWaitUntilTheyAreStored(t *testing.T) {
+	c := newCounter(collectors.Defaults())
+	c.finished = make([]File, 799)
+	c.send(start)
+	c.send(start.Add(48 * time.Hour))
+	days := c.Finished()
+	require.Equal(t, []Range{{afterHours(0) - 1, afterHours(15)}, {afterHours(15), afterHours(39)}}, rangesOf(days[798:]))
+	c.Stored(days[798].Label)
+	require.Equal(t, rangesOf(days[799:]), rangesOf(c.Finished()[798:]))
+}
+
+func TestFillEndsAtItsLimitOrAtTheLastMessage(t *testing.T) {
+	for last, end := range map[time.Duration]time.Duration{1: 1, 2: 2, 3: 2} {
+		c := newCounter(configIn(t, "Asia/Tokyo"))
+		fill := NewFill(c.set, c.cfg, afterHours(2), 5)
+		c.send(start)
+		c.send(start.Add(last * time.Hour))
+		fill.Finish()
+		files := fill.Take()
+		require.Equal(t, []Range{{afterHours(0) - 1, afterHours(end)}}, rangesOf(files))
+		assert.Equal(t, 9*3600, files[0].Offset)
+		assert.EqualValues(t, 5, decoded(t, files[0]).KnownSince)
+		assert.Empty(t, fill.Take())
+	}
+}
+
+func TestOnlyGaugesThatReportsReadAreRecorded(t *testing.T) {
+	assert.False(t, isRecorded(collectors.LastEvent))
+	assert.True(t, isRecorded(&metric.Def{Type: metric.TypeCounter}))
 }
