@@ -8,9 +8,11 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+	"testing/iotest"
 
 	"github.com/klauspost/compress/gzip"
 	"github.com/klauspost/compress/zstd"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
 )
@@ -138,4 +140,51 @@ func TestLimitedReaderCapsZstdWindow(t *testing.T) {
 			require.Equal(t, ok, string(got) == text)
 		})
 	}
+}
+
+func TestShortTextsLoseOnlyTheirByteOrderMark(t *testing.T) {
+	for file, want := range map[string]string{
+		"\uFEFFa": "a", "\uFF21a": "\uFF21a", "\xff\xfe": "", "\xfe\xff\x4e\x2d": "中", "\xff\xfe\x2d\x4e": "中", "a\x00b\x00": "ab",
+		"a\tb\t": "a\tb\t", "{\x01ab": "{\x01ab", "{\x01\x01\x01": "{\x01\x01\x01", "xl/work": "xl/work",
+		"\n\x01" + strings.Repeat("a", 98): "\n\x01" + strings.Repeat("a", 98),
+	} {
+		in, err := NewReader(strings.NewReader(file))
+		require.NoError(t, err, "%q", file)
+		got, err := io.ReadAll(in)
+		require.NoError(t, err)
+		assert.Equal(t, want, string(got))
+	}
+}
+
+func TestFormatErrorsHaveARemedy(t *testing.T) {
+	const workbook = "an Excel workbook; save the sheet as CSV"
+	for file, want := range map[string]string{
+		zipMagic + "xl/workbook.xml":       workbook,
+		zipMagic + "xl/_rels/":             workbook,
+		gzipMagic:                          "compressed twice; " + expectText,
+		"\n\x01" + strings.Repeat("a", 97): "not text; " + expectText,
+		"\x08" + strings.Repeat("a", 200):  "not text; " + expectText,
+	} {
+		_, err := NewReader(strings.NewReader(compressed(t, file, gzipWriter)))
+		assert.EqualError(t, err, "unsupported format: the input is "+want)
+	}
+}
+
+func TestReadAllDecodesButAcceptsAnyContents(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "file")
+	_, err := ReadAll(path)
+	require.ErrorIs(t, err, os.ErrNotExist)
+	for file, want := range map[string]string{"\uFEFF\x01": "\uFEFF\x01", compressed(t, "\xfe\xff\x00a", zstdWriter): "a", gzipMagic: ""} {
+		require.NoError(t, os.WriteFile(path, []byte(file), 0o600))
+		got, err := ReadAll(path)
+		assert.Equal(t, want == "", err != nil, err)
+		assert.Equal(t, want, string(got))
+	}
+}
+
+func TestReadErrorsAreReturned(t *testing.T) {
+	_, err := Decompress(iotest.ErrReader(io.ErrClosedPipe))
+	require.ErrorIs(t, err, io.ErrClosedPipe)
+	_, err = Secret(iotest.ErrReader(io.ErrClosedPipe))
+	require.ErrorIs(t, err, io.ErrClosedPipe)
 }
