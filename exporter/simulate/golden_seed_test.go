@@ -35,6 +35,14 @@ func TestSeedProducesStableEvents(t *testing.T) {
 				b.Load, b.HandoverShare = 3, 1
 			}
 		}}},
+		{"punctual with bad releases and a bad segment", Config{
+			Seed: 5, Start: monday, ChatsPerHour: 100, Punctual: true, SegmentHandoverShares: map[string]float64{"plus": 0.6},
+			PeakLoad: 2, Adjust: func(_ time.Time, _, _ string, b *Behavior) { b.Load = 3 },
+			BadReleases: []BadRelease{
+				{"shop", "orders", monday.Add(2 * time.Hour), monday.Add(8 * time.Hour)},
+				{"bank", "cards", monday.Add(-time.Hour), monday.Add(7 * time.Hour)},
+			},
+		}},
 	} {
 		s, hash, counts := New(c.Config), sha256.New(), map[event.Kind]int{}
 		segments := sha256.New()

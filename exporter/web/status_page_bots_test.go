@@ -6,17 +6,21 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"regexp"
+	"strconv"
 	"strings"
 	"testing"
 	"time"
 
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // statusPageWithReport returns the status page, with the report switched on, of an engine that has counted the events.
@@ -81,4 +85,55 @@ func TestStatusPageLimitsTheNumberOfBots(t *testing.T) {
 	require.Len(t, botRows(page), maxListedBots)
 	require.Regexp(t, `^zoo\|.*\|Event fields$`, botRows(page)[0], "a bot with problems comes first")
 	require.Contains(t, page, "Bots that are not listed: 4.")
+}
+
+func TestAgeOfTheLastEventHasOneUnit(t *testing.T) {
+	now := time.Now()
+	for age, want := range map[time.Duration]string{
+		time.Minute - 1: "just now", time.Minute: "1 min ago", 2*time.Hour - 1: "119 min ago", 2 * time.Hour: "2 hours ago",
+		48*time.Hour - 1: "47 hours ago", 48 * time.Hour: "2 days ago",
+	} {
+		assert.Equal(t, want, formatAgo(now.Add(-age), now))
+	}
+	assert.Equal(t, "–", formatAgo(time.Time{}, now))
+}
+
+func TestBotsAreSortedByChatsAndShowTheirLatestChannel(t *testing.T) {
+	set := collectors.New(collectors.Defaults())
+	const start = 1_800_000_000
+	for i, pair := range [][2]string{{"c", "web"}, {"c", "sms"}, {"c", "web"}, {"b", "web"}, {"a", "web"}} {
+		id := strconv.Itoa(i)
+		set.Apply(int64(start+i)*1e9, &event.Event{Kind: event.MessageUser, ID: id, Bot: pair[0], Channel: pair[1], Chat: id, User: "u"}, nil)
+	}
+	table, err := newBotTable(set.Families(), nil, nil, time.Unix(start+9, 0), []time.Duration{7 * 24 * time.Hour})
+	require.NoError(t, err)
+	got := []string{table.UsersWindow}
+	for _, b := range table.Rows {
+		got = append(got, fmt.Sprintf("%s: %g chats, %g users, second %d", b.Name, b.Chats, b.Users, b.LastEvent.Unix()-start))
+	}
+	assert.Equal(t, []string{"(last 7d)", "c: 3 chats, 2 users, second 2", "a: 1 chats, 1 users, second 4", "b: 1 chats, 1 users, second 3"}, got)
+	assert.Zero(t, table.More)
+}
+
+func TestTracesSupportOnlyTheKPIsThatTheyHaveShown(t *testing.T) {
+	for _, c := range []struct {
+		counts       tracesummary.Counts
+		handoverRate float64
+		want         string
+	}{
+		{tracesummary.Counts{Chats: 1}, 0, "NaN NaN NaN"},
+		{tracesummary.Counts{Chats: 1, Users: 1, Handovers: 1}, 0, "3 0.5 0"},
+		{tracesummary.Counts{}, 0.1, "3 0.5 0.1"},
+	} {
+		b := botRow{Name: "shop", Users: 3, Containment: 0.5, HandoverRate: c.handoverRate}
+		r := tracesummary.Report{Warnings: make([]tracesummary.Warning, 1)}
+		r.Counts = c.counts
+		b.applyTraces(&r)
+		assert.Equal(t, "3 0.5", fmt.Sprint(b.Users, b.Containment), "the chats do not come from the traces")
+		assert.Equal(t, "traces-shop", b.ProblemsAnchor())
+		r.ChatMode = tracesummary.ChatsEnabled
+		b.applyTraces(&r)
+		assert.Equal(t, c.want, fmt.Sprint(b.Users, b.Containment, b.HandoverRate))
+	}
+	assert.Equal(t, "problems", (&botRow{Problems: []string{"Timestamps", traceProblem}}).ProblemsAnchor())
 }

@@ -1,0 +1,98 @@
+package web
+
+import (
+	"context"
+	"net/http"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+)
+
+func TestCacheTimeDependsOnTheAgeAndTheCostOfAReport(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		key, err := newReportKey(selection{from: "1999-11", to: "1999-11"}, time.Now().UTC())
+		require.NoError(t, err)
+		recent := &reportResult{end: time.Now().Add(-5*time.Minute + 1)}
+		assert.Equal(t, 5*time.Second, key.cacheTime(recent, time.Second))
+		assert.Equal(t, time.Hour, key.cacheTime(&reportResult{end: recent.end.Add(-1)}, time.Second))
+		assert.Equal(t, 5*time.Second, key.cacheTime(&reportResult{err: errReportFailed}, time.Minute))
+		tomorrow, err := newReportKey(key.selection, time.Now().UTC().AddDate(0, 0, 1))
+		require.NoError(t, err)
+		assert.NotEqual(t, key, tomorrow)
+	})
+	inReportBubble(t, func(t *testing.T, s *reportServer) {
+		s.takes = time.Minute
+		s.get("from=7d")
+		assert.Equal(t, 4*time.Minute, time.Until(s.reporter.cache[0].expires))
+	})
+}
+
+func TestShortenedReportCanStillChange(t *testing.T) {
+	inReportBubble(t, func(t *testing.T, s *reportServer) {
+		events := &report.Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
+			set.Apply(s.firstEvent.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c"}, nil)
+			return time.Now().AddDate(0, 0, -9), nil
+		}}
+		s.reporter.cfg.Make = func(ctx context.Context, o report.Options, _ func(_, _ uint64)) (*report.Report, error) {
+			return report.Make(ctx, events, o)
+		}
+		require.Equal(t, http.StatusOK, s.get("").Code)
+		assert.Equal(t, shortCacheTime, time.Until(s.reporter.cache[0].expires))
+	})
+}
+
+func TestReportCacheHoldsSixteenMebibytes(t *testing.T) {
+	half := make([]byte, 8<<20)
+	for extra, want := range []int{3, 2} {
+		inReportBubble(t, func(t *testing.T, s *reportServer) {
+			for _, files := range []map[string][]byte{{"csv": half, "json": half[:extra]}, {"csv": half}} {
+				s.reporter.cache = append(s.reporter.cache, &reportJob{expires: time.Now().Add(time.Hour), result: reportResult{files: files}})
+			}
+			s.fail = func() error { return errReportFailed } // a result that takes no room
+			s.get("")
+			cached := len(s.reporter.cache)
+			assert.Equal(t, want, cached)
+		})
+	}
+}
+
+func TestReportFromBeforeAReloadIsNotSharedOrCached(t *testing.T) {
+	inReportBubble(t, func(t *testing.T, s *reportServer) {
+		before := s.start(t.Context(), "")
+		s.reporter.Reset()
+		after := s.start(t.Context(), "")
+		assert.Equal(t, http.StatusOK, (<-before).Code)
+		start := time.Now()
+		s.get("")
+		assert.Equal(t, s.takes, time.Since(start), "a new request must wait for the second calculation")
+		assert.Equal(t, http.StatusOK, (<-after).Code)
+		assert.EqualValues(t, 2, s.started.Load())
+	})
+}
+
+func TestProgressNamesWhatTheReportWaitsFor(t *testing.T) {
+	const reloads = " This page reloads until the report is ready."
+	var j reportJob
+	assert.Equal(t, "The exporter is finishing other reports first."+reloads, j.describeProgress())
+	j.started.Store(true)
+	assert.Equal(t, "The exporter is fetching the data."+reloads, j.describeProgress())
+}
+
+func TestOnlyTheProgressPageLinksToItself(t *testing.T) {
+	inReportBubble(t, func(t *testing.T, s *reportServer) {
+		s.takes = 3 * time.Second
+		s.fail = func() error { return errReportFailed }
+		for _, inProgress := range []bool{true, false} {
+			page := s.request(t.Context(), "from=3d", "text/html").Body.String()
+			assert.Equal(t, inProgress, strings.Contains(page, "report?from=3d"))
+		}
+	})
+}

@@ -1,0 +1,48 @@
+package web
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"net/url"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+)
+
+func TestSuggestedCommandsHaveTheExportersFlags(t *testing.T) {
+	noon := time.Date(2026, 12, 2, 12, 0, 0, 0, time.UTC)
+	now := noon.AddDate(0, 0, 13)
+	for first, from := range map[time.Time]string{
+		noon: "--from=2026-12-02 ", noon.Add(-1): "--from=2026-12-01 ", now.AddDate(0, 0, -14): "",
+	} {
+		d := statusPageData{Now: now}
+		d.Status.FirstMessageTime = first.UnixNano()
+		d.suggestCommands(Options{ConnectionFlags: []string{"-c"}, SettingFlags: []string{"-s"}, ReportFlags: []string{"-r"}})
+		assert.Equal(t, "bot-exporter report "+from+"-c -s -r --output=report.html", d.ReportCommand)
+		assert.Equal(t, "bot-exporter check --nats -c -s", d.CheckCommand)
+	}
+}
+
+func TestStatusPageShowsItsOptions(t *testing.T) {
+	o := Options{
+		Receiver: &url.URL{Scheme: "http", Host: "localhost:5000"}, SendCommand: "send it", TypePrefix: "acme.",
+		Windows:     []time.Duration{7 * 24 * time.Hour},
+		Warnings:    func() []string { return []string{"Look out"} },
+		SpanSummary: func() string { return "Two spans wait" },
+		Storage:     func() *StorageProblem { return &StorageProblem{Used: "1 GB", Limit: "2 GB", Remedy: "tidy up"} },
+	}
+	for events, texts := range [][]string{
+		{"<code>http://localhost:5000</code>", "<code>send it</code>", "Look out.", "Two spans wait.", "To make room, tidy up."},
+		{"<code>acme.", "Users (last 7d)", "It holds 1 GB, and rejects new events at 2 GB."},
+	} {
+		w := httptest.NewRecorder()
+		server := run(t, newStream(messagesForSeries(260*events)...), nopStore{})
+		newStatusPage(extraGatherer(server), o).ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/", http.NoBody))
+		for _, text := range texts {
+			shown := strings.Contains(w.Body.String(), text)
+			assert.True(t, shown, "the page must show %q", text)
+		}
+	}
+}
