@@ -34,7 +34,11 @@ import (
 // Each snapshot reflects the state at the end of a batch, and is never older than the previous
 // snapshot.
 func TestSnapshotsAreConsistentAndMonotonic(t *testing.T) {
-	all := simulatedMessages(10_001)
+	messages := 10_001
+	if testing.Short() {
+		messages = 2501
+	}
+	all := simulatedMessages(messages)
 	for i := range all { // add some duplicate and malformed messages
 		switch i % 50 {
 		case 3:
@@ -50,7 +54,7 @@ func TestSnapshotsAreConsistentAndMonotonic(t *testing.T) {
 	for range 3 {
 		wg.Go(func() {
 			snapshots, last := extraGatherer(r), 0.0
-			for last < 10_001 {
+			for last < float64(messages) {
 				k := snapshots.acquire(time.Now(), 0)
 				families := k.Families()
 				read := total(families, collectors.Events) + total(families, collectors.EventsRejected) + total(families, collectors.EventsDuplicate) + total(families, collectors.EventsIgnored)
@@ -61,7 +65,7 @@ func TestSnapshotsAreConsistentAndMonotonic(t *testing.T) {
 				k.release()
 				if !assert.Equal(t, kinds, sent, "message counters disagree after %v messages", read) ||
 					!assert.GreaterOrEqual(t, read, last, "the snapshot is older than the previous snapshot") ||
-					read < 10_001 && !assert.Zero(t, int(read)%7, "%v messages is not the end of a batch", read) {
+					read < float64(messages) && !assert.Zero(t, int(read)%7, "%v messages is not the end of a batch", read) {
 					return
 				}
 				last = read
@@ -71,9 +75,9 @@ func TestSnapshotsAreConsistentAndMonotonic(t *testing.T) {
 	for i := 1001; i < len(all); i += 7 {
 		b.publish(all[i:min(i+7, len(all))]...)
 	}
-	r.waitUntilLive(10_001)
+	r.waitUntilLive(uint64(messages))
 	wg.Wait()
-	require.EqualValues(t, 10_001, r.value(self.AppliedSequence))
+	require.EqualValues(t, messages, r.value(self.AppliedSequence))
 }
 
 // The process metrics in a scrape response must describe the same moment as its KPIs, even if
@@ -107,7 +111,11 @@ func TestCollectorPanicReturns500WithoutDetails(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			r := run(t, newStream(simulatedMessages(2000)...), nopStore{})
 			repair := broken(r)
-			for range 3 * maxScrapes { // more requests than slots, to detect leaked slots
+			requests := 3 * maxScrapes // more requests than slots, to detect leaked slots
+			if testing.Short() {
+				requests = maxScrapes + 1
+			}
+			for range requests {
 				for _, path := range []string{"/metrics", "/"} {
 					status, _, text := r.get(path)
 					if path == "/metrics" {
