@@ -136,8 +136,10 @@ func TestOneDecoderReturnsEachDayAsItWasWritten(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, want, got)
 	}
+	series := d.day.Series
 	got, err := d.Decode(distinctDay().file(), false)
 	require.NoError(t, err)
+	assert.Same(t, &series[0], &got.Series[0], "repeated series must not be decoded again")
 	assert.Equal(t, []Point{{0, 300, 19}, {seriesCell(1, observations), 300, 8}}, got.Changes)
 	assert.Equal(t, []Point{{groupCell(1, 2, 3), 300, 9}}, got.Visits)
 	assert.Equal(t, []Point{{groupCell(0, 1, 4), 300, 10}}, got.BadRatings)
@@ -177,5 +179,6 @@ func TestInconsistentFileWithAValidChecksumIsDamaged(t *testing.T) {
 		require.ErrorIs(t, err, ErrDamaged, name)
 		_, err = new(Decoder).Decode(InMemory(label, data), true)
 		require.ErrorIs(t, err, ErrDamaged, name)
+		require.Regexp(t, `^the file is damaged: \w`, err.Error(), name)
 	}
 }
