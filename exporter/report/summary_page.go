@@ -116,12 +116,10 @@ func (r *Report) botTable(maxLines int) Table {
 	for i := range r.perBot {
 		k := &r.perBot[i]
 		name := k.Name
-		primary := k.Primary
 		if len(k.rows) > 0 {
 			name = k.rows[0].KPI
-			primary = k.rows[0].primary
 		}
-		if !primary || r.omitsMainKPI(&k.KPI) {
+		if !k.Primary || r.omitsMainKPI(&k.KPI) {
 			continue
 		}
 		name, _, _ = strings.Cut(name, " by ")
