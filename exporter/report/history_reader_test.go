@@ -148,3 +148,15 @@ func TestOverlapIsDroppedExceptForLevels(t *testing.T) {
 		assert.Equal(t, history.Day{Changes: points[2-changes:], Visits: points[1:], BadRatings: points[1:]}, day)
 	}
 }
+
+func TestDaysOfAnotherTimeZoneSplitTheFiles(t *testing.T) {
+	p := PeriodOf(inDecember(8), inDecember(10), time.FixedZone("", 6*3600))
+	r := mustMake(t, decemberHistory(), Options{Period: p, By: []string{"day"}})
+	requireValues(t, r, map[string]string{"Messages|2026-12-08": "4", "Messages|2026-12-09": "4", "Messages|2026-12-10": "4"})
+}
+
+func TestDayFromACompleteStreamHasNoExpiredEvents(t *testing.T) {
+	r := weekReader()
+	r.addNotes(&history.Day{UsersSince: 1})
+	require.Nil(t, r.result.expired)
+}

@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // risingTable returns a table whose last row has the largest values.
@@ -56,4 +58,21 @@ func TestHighlightNamesTheLargestItem(t *testing.T) {
 		h := newPageBuilder(&Report{Sheet: Sheet{Rows: c.rows}}, nil).largestItem("Top", "", "chat", "chats")
 		assert.Equal(t, []string{c.item, c.value}, []string{h.Item, h.Value})
 	}
+}
+
+func TestCountsAndCostsTakeTurnsInKeepingRows(t *testing.T) {
+	rows := []gridRow{
+		{"most calls", []float64{9, 0, 1}}, {"highest cost", []float64{1, 0, 9}},
+		{"many calls", []float64{8, 0, 8}}, {"highest rate", []float64{2, 1, 2}},
+	}
+	g := grid{rows: slices.Clone(rows)}
+	g.columns = []gridColumn{{unit: collectors.UnitCount}, {unit: collectors.UnitRatio}, {unit: collectors.UnitMoney}}
+	g.keepLargest(2)
+	require.Equal(t, rows[:2], g.rows)
+}
+
+func TestReasonForAnUnknownFigureIsAlwaysVisible(t *testing.T) {
+	f := newPageBuilder(weekReport(&Result{}), nil).figures([]Row{{Value: nan, missing: anyHandovers, description: "Reason."}})[0]
+	assert.Equal(t, "Reason.", f.Note)
+	assert.Empty(t, f.Hint)
 }

@@ -5,6 +5,7 @@ import (
 	"io"
 	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/prometheus/client_golang/api/prometheus/v1"
@@ -14,6 +15,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // answer makes a query return the sample at the given minutes of 14 December.
@@ -108,4 +110,17 @@ func TestAnyFailedRequestFailsTheReport(t *testing.T) {
 		}
 		require.ErrorIs(t, err, io.ErrUnexpectedEOF, "request %d", request)
 	}
+}
+
+func TestPrometheusWithOnlyRecentDataOffersTheLastDay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) { // It is 1 January 2000.
+		server := &fakePrometheus{scraped: []timetext.TimeRange{instant(time.Now().Add(-23 * time.Hour))}}
+		p := parsePeriod(t, "1999-06-01 09:00", "1999-06-01 10:00")
+		_, err := Make(t.Context(), &Prometheus{API: server, Writer: fakeWriter("single")}, Options{Period: p})
+		var noData *NoDataError
+		require.ErrorAs(t, err, &noData)
+		assert.Equal(t, p.TimeRange, noData.Period)
+		assert.Equal(t, "from 1999-12-31 00:00 to 2000-01-01 00:00", noData.Available.String())
+		assert.EqualError(t, err, "Prometheus has recent bot metrics, but none for the period ending 1999-06-01 10:00:00; try --from=1999-12-31")
+	})
 }
