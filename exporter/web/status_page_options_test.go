@@ -46,3 +46,7 @@ func TestStatusPageShowsItsOptions(t *testing.T) {
 		}
 	}
 }
+
+func TestBuildFromSourceNamesItsRevision(t *testing.T) {
+	assert.Regexp(t, `^bot-exporter, built from source \(revision \w{1,12}, go.+\)$`, versionString())
+}

@@ -1,6 +1,7 @@
 package web
 
 import (
+	"log/slog"
 	"net/http"
 	"net/http/httptest"
 	"net/url"
@@ -27,4 +28,11 @@ func TestEventOnMetricsPortGetsTheReceiversAddress(t *testing.T) {
 			require.Contains(t, w.Body.String(), c.want)
 		})
 	}
+}
+
+func TestHandlerNamesTheConfiguredReceiver(t *testing.T) {
+	w := httptest.NewRecorder()
+	o := Options{Log: slog.New(slog.DiscardHandler), Receiver: &url.URL{Scheme: "http", Host: "localhost:5000"}}
+	Handler(idleEngine(t), o).ServeHTTP(w, httptest.NewRequest(http.MethodPost, "/events", http.NoBody))
+	require.Contains(t, w.Body.String(), "send them to the receiver at http://localhost:5000;")
 }
