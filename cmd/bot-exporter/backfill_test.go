@@ -34,10 +34,10 @@ import (
 
 func TestBackfillEndsWithTheTotalsOfReplay(t *testing.T) {
 	testutil.Slow(t)
-	_, total, _ := runProgram(t, "", "replay", sample)
+	_, total, _ := runCommand(t, "", "replay", sample)
 	path := filepath.Join(t.TempDir(), "history.txt")
 	flags := []string{"backfill", "--events=" + sample, "--to=openmetrics", "--label=job=bots"}
-	code, out, _ := runProgram(t, "", append(flags, "--output="+path)...)
+	code, out, _ := runCommand(t, "", append(flags, "--output="+path)...)
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
 	text, err := os.ReadFile(path)
@@ -45,10 +45,10 @@ func TestBackfillEndsWithTheTotalsOfReplay(t *testing.T) {
 	list, err := os.ReadDir(filepath.Dir(path))
 	require.NoError(t, err)
 	require.Len(t, list, 1, "no temporary file may remain")
-	_, same, _ := runProgram(t, "", append(flags, "--output=-")...)
+	_, same, _ := runCommand(t, "", append(flags, "--output=-")...)
 	require.Equal(t, string(text), same)
 	for _, end := range []string{".gz", ".zst"} {
-		code, _, log := runProgram(t, "", append(flags, "--output="+path+end)...)
+		code, _, log := runCommand(t, "", append(flags, "--output="+path+end)...)
 		require.Equal(t, 0, code, log)
 		require.Contains(t, log, " size=")
 		packed, err := os.ReadFile(path + end)
@@ -89,20 +89,20 @@ func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 	}
 	flags := []string{"backfill", "--events=" + writeTempFile(t, "events.ndjson", lines.String()), "--step=24h"}
 	times := regexp.MustCompile(`(?m)^bot_events_total{kind="message.user"} (\d+) (\d+)$`)
-	code, out, log := runProgram(t, "", flags...)
+	code, out, log := runCommand(t, "", flags...)
 	require.Equal(t, 0, code, log)
 	require.Equal(t, [][]string{{"2", "1767139200"}, {"3", "1767225600"}, {"4", "1767312000"}, {"5", "1767398400"}}, submatches(times, out))
 	require.Contains(t, log, "to include it, set --from")
 	require.Contains(t, log, "first_event=2000-01-01T00:00:00")
-	code, out, log = runProgram(t, "", append(flags, "--from=2000-01-01T00:00:00Z")...)
+	code, out, log = runCommand(t, "", append(flags, "--from=2000-01-01T00:00:00Z")...)
 	require.Equal(t, 0, code, log)
 	require.Equal(t, []string{"1", "946684800"}, submatches(times, out)[0])
 	require.NotContains(t, log, "to include it, set --from")
-	_, out, _ = runProgram(t, "", append(flags, "--until=2000-01-02T00:00:00Z")...)
+	_, out, _ = runCommand(t, "", append(flags, "--until=2000-01-02T00:00:00Z")...)
 	require.Equal(t, [][]string{{"0", "946598400"}, {"1", "946684800"}, {"2", "946771200"}}, submatches(times, out))
 	for zone, midnight := range map[string]string{"UTC": "1767225600", "America/New_York": "1767243600"} {
 		t.Run(zone, func(t *testing.T) {
-			_, out, log = runProgram(t, "", append(flags[:2:2], "--from=2026-01-01", "--until=2026-01-01", "--step=1h", "--time.zone="+zone)...)
+			_, out, log = runCommand(t, "", append(flags[:2:2], "--from=2026-01-01", "--until=2026-01-01", "--step=1h", "--time.zone="+zone)...)
 			day := submatches(times, out)
 			require.Len(t, day, 25, log)
 			require.Equal(t, midnight, day[0][1])
@@ -160,7 +160,7 @@ func TestBackfillKeepsSamplesOfOtherTargets(t *testing.T) {
 		return p
 	}
 	backfill := func(job string, flags ...string) string {
-		code, _, log := runProgram(t, "", append([]string{"backfill", "--events=" + events, "--step=5m", "--label=job=" + job}, flags...)...)
+		code, _, log := runCommand(t, "", append([]string{"backfill", "--events=" + events, "--step=5m", "--label=job=" + job}, flags...)...)
 		require.Equal(t, 0, code, log)
 		return log
 	}
@@ -207,7 +207,7 @@ func TestBackfillKeepsSamplesOfOtherTargets(t *testing.T) {
 func scrapedDataDir(t *testing.T, events string, upgrade time.Time) string {
 	t.Helper()
 	promtool, data := proctest.Tool(t, "PROMTOOL"), t.TempDir()
-	code, history, log := runProgram(t, "", "backfill", "--events="+events, "--label=job=bots", "--step=5m")
+	code, history, log := runCommand(t, "", "backfill", "--events="+events, "--label=job=bots", "--step=5m")
 	require.Equal(t, 0, code, log)
 	var page strings.Builder
 	for _, m := range regexp.MustCompile(`(?m)^(?:# TYPE )?bot_(messages|chats_started|clicks|feedback_ratings|exporter_first_event_timestamp_seconds)(?:_total)?[ {].* (\w+)$`).FindAllStringSubmatch(history, -1) {
@@ -239,11 +239,11 @@ func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 	require.NoError(t, err)
 	lines := strings.SplitAfter(string(text), "\n")
 	left := writeTempFile(t, "left.ndjson", strings.Join(lines[len(lines)/3:], ""))
-	_, total, _ := runProgram(t, "", "replay", events)
-	_, totalLeft, _ := runProgram(t, "", "replay", left)
+	_, total, _ := runCommand(t, "", "replay", events)
+	_, totalLeft, _ := runCommand(t, "", "replay", left)
 	backfill := func(t *testing.T, code int, wantText, events string, flags ...string) {
 		t.Helper()
-		got, _, log := runProgram(t, "", append([]string{"backfill", "--events=" + events, "--label=job=bots", "--step=5m"}, flags...)...)
+		got, _, log := runCommand(t, "", append([]string{"backfill", "--events=" + events, "--label=job=bots", "--step=5m"}, flags...)...)
 		require.Equal(t, code, got, log)
 		require.Contains(t, log, wantText)
 	}
@@ -291,15 +291,15 @@ func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 func TestBackfillBeginsAtZero(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	flags := []string{"backfill", "--events=" + sample, "--step=10m"}
-	_, text, _ := runProgram(t, "", flags...)
+	_, text, _ := runCommand(t, "", flags...)
 	text = strings.TrimSuffix(text, "\n# EOF\n")
 	last, err := strconv.ParseInt(text[strings.LastIndexByte(text, ' ')+1:], 10, 64)
 	require.NoError(t, err)
-	_, total, _ := runProgram(t, "", "replay", sample)
+	_, total, _ := runCommand(t, "", "replay", sample)
 	data := t.TempDir()
 	p := startPrometheus(t, data, "", "--storage.tsdb.block-reload-interval=1s")
 	p.Ready()
-	code, _, log := runProgram(t, "", append(flags, "--to=blocks", "--output="+data)...)
+	code, _, log := runCommand(t, "", append(flags, "--to=blocks", "--output="+data)...)
 	require.Equal(t, 0, code, log)
 	for metric, query := range map[string]string{
 		"bot_events_total":              "increase(bot_events_total[30d])",
@@ -320,13 +320,13 @@ func TestBackfillBeginsAtZero(t *testing.T) {
 func TestBackfillDryRunCountsSamplesAndWritesNothing(t *testing.T) {
 	testutil.Slow(t)
 	flags := []string{"backfill", "--events=" + sample, "--step=10m"}
-	_, text, _ := runProgram(t, "", flags...)
+	_, text, _ := runCommand(t, "", flags...)
 	samples := strings.Count(text, "\n") - strings.Count(text, "#")
 	for to, output := range map[string]string{
 		"openmetrics": "-", "blocks": filepath.Join(t.TempDir(), "none"), "remote-write": "http://127.0.0.1:1/",
 	} {
 		t.Run(to, func(t *testing.T) {
-			code, out, _ := runProgram(t, "", append(flags, "--dry-run", "--to="+to, "--output="+output)...)
+			code, out, _ := runCommand(t, "", append(flags, "--dry-run", "--to="+to, "--output="+output)...)
 			require.Equal(t, 0, code)
 			require.True(t, strings.HasPrefix(out, fmt.Sprintf("%d samples of ", samples)), out)
 			if to == "openmetrics" {
@@ -376,24 +376,24 @@ func TestBackfillResumesInterruptedRemoteWrite(t *testing.T) {
 	defer server.Close()
 	mark := filepath.Join(t.TempDir(), "mark")
 	flags := []string{"backfill", "--events=" + sample, "--to=remote-write", "--output=" + server.URL, "--resume-file=" + mark, "--step=30m"}
-	code, _, text := runProgram(t, "", flags...)
+	code, _, text := runCommand(t, "", flags...)
 	require.Equal(t, 0, code, text)
 	require.NoError(t, os.Remove(mark))
 	require.Positive(t, native, "native histograms must be sent")
 	whole := samples
 	samples, limit, last = map[at]float64{}, (first+last)/2, 0
-	code, _, text = runProgram(t, "", flags...)
+	code, _, text = runCommand(t, "", flags...)
 	require.Equal(t, 1, code, text)
 	require.Less(t, len(samples), len(whole))
 	first, limit = math.MaxInt64, math.MaxInt64
 	reached := last
-	code, _, text = runProgram(t, "", flags...)
+	code, _, text = runCommand(t, "", flags...)
 	require.Equal(t, 0, code, text)
 	require.Equal(t, reached, first, "the run must resume at the last written step")
 	require.True(t, maps.Equal(whole, samples), "want %d samples, got %d", len(whole), len(samples))
 	flags = flags[:len(flags)-1]
 	for _, other := range []string{"--step=30m --label=job=other", "--step=1h"} {
-		code, _, text = runProgram(t, "", append(flags, strings.Fields(other)...)...)
+		code, _, text = runCommand(t, "", append(flags, strings.Fields(other)...)...)
 		require.Equal(t, 1, code)
 		require.Contains(t, text, "was written by a backfill with different settings", other)
 	}

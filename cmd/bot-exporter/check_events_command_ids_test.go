@@ -59,7 +59,7 @@ func TestCheckAcceptsTrialsWithOneUserID(t *testing.T) {
 		"a load test":         chatsWith(50, `"user":"load-1","env":"TEST"`, `"env":"Test"`),
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, out, _ := runProgram(t, events, "check", "--strict", "-")
+			code, out, _ := runCommand(t, events, "check", "--strict", "-")
 			require.Empty(t, out)
 			require.Zero(t, code)
 		})
@@ -67,7 +67,7 @@ func TestCheckAcceptsTrialsWithOneUserID(t *testing.T) {
 }
 
 func TestEventsWithUpperCaseTestEnvAreIgnored(t *testing.T) {
-	_, out, _ := runProgram(t, chatsWith(1, `"user":"ada","env":"TEST"`, `"env":"Test"`), "check", "--explain", "-")
+	_, out, _ := runCommand(t, chatsWith(1, `"user":"ada","env":"TEST"`, `"env":"Test"`), "check", "--explain", "-")
 	require.Equal(t, 2, strings.Count(out, " ignored because data.env is test\n"), out)
 }
 
@@ -75,8 +75,8 @@ func TestEventsWithUpperCaseTestEnvAreIgnored(t *testing.T) {
 func TestCheckFindsNoSharedIDsInQuietSimulatedTraffic(t *testing.T) {
 	testutil.Slow(t)
 	for _, rate := range []string{"1", "50"} {
-		_, text, _ := runProgram(t, "", "simulate", "--output=-", "--events=15000", "--start=2026-03-02T08:00:00Z", "--chats-per-hour="+rate)
-		_, out, _ := runProgram(t, text, "check", "-")
+		_, text, _ := runCommand(t, "", "simulate", "--output=-", "--events=15000", "--start=2026-03-02T08:00:00Z", "--chats-per-hour="+rate)
+		_, out, _ := runCommand(t, text, "check", "-")
 		require.NotContains(t, out, "has the same value", rate)
 	}
 }

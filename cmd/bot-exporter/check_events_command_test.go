@@ -40,8 +40,8 @@ func TestCheckFollowsTheStreamUntilInterrupted(t *testing.T) {
 // The simulator sends every event type and field, so no dashboard panel may be reported as empty.
 func TestCheckFindsNoProblemsInSimulatedEvents(t *testing.T) {
 	testutil.Slow(t)
-	_, text, _ := runProgram(t, "", "simulate", "--output=-", "--events=20000", "--start=2026-03-02T08:00:00Z")
-	code, out, _ := runProgram(t, text, "check", "--explain", "-")
+	_, text, _ := runCommand(t, "", "simulate", "--output=-", "--events=20000", "--start=2026-03-02T08:00:00Z")
+	code, out, _ := runCommand(t, text, "check", "--explain", "-")
 	require.Equal(t, 0, code)
 	require.True(t, strings.HasSuffix(out, "No problems found.\nThe events provide data for all dashboard panels.\n"), out[len(out)-2000:])
 }
@@ -57,7 +57,7 @@ func repeatedMistakes() string {
 }
 
 func TestCheckPrintsEveryFindingToAPipe(t *testing.T) {
-	code, out, _ := runProgram(t, repeatedMistakes(), "check", "-")
+	code, out, _ := runCommand(t, repeatedMistakes(), "check", "-")
 	require.Equal(t, 1, code)
 	require.Len(t, lines(out), 20+20, out)
 	require.Contains(t, out, "\nline 60: unknown_type: ")
@@ -69,7 +69,7 @@ func TestCheckPrintsNoControlCharacters(t *testing.T) {
 	events := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user",` + data + "\n" +
 		`{"specversion":"1.0","id":"2","source":"/b","type":"bot.\u009b2J",` + data
 	for _, flag := range []string{"--explain", "--strict"} {
-		_, out, _ := runProgram(t, events, "check", flag, "-")
+		_, out, _ := runCommand(t, events, "check", flag, "-")
 		require.Contains(t, out, "line 2")
 		require.Empty(t, strings.Map(func(r rune) rune {
 			if r == '\n' || unicode.IsGraphic(r) {
@@ -105,7 +105,7 @@ func TestCheckExplainsEachSpanOfSavedTraces(t *testing.T) {
 		"framed protobuf": {framed(wire(one)) + framed(wire(other)), firstSpan + secondSpan},
 	} {
 		t.Run(name, func(t *testing.T) {
-			code, out, text := runProgram(t, c.input, "check", "-")
+			code, out, text := runCommand(t, c.input, "check", "-")
 			require.Zero(t, code, text)
 			spans, summary, _ := strings.Cut(out, "Traces of service shop:\n")
 			require.Equal(t, c.want, spans)
@@ -117,34 +117,34 @@ func TestCheckExplainsEachSpanOfSavedTraces(t *testing.T) {
 
 func TestCheckReportsFindingsAndExitCodes(t *testing.T) {
 	good := strings.Join(strings.SplitN(readSample(t), "\n", 6)[:5], "\n")
-	code, out, end := runProgram(t, good, "check", "-")
+	code, out, end := runCommand(t, good, "check", "-")
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
 	require.Equal(t, "5 events, 0 rejected, 0 hints\n", end)
 
 	hint := `{"specversion":"1.0","id":"1","source":"/b","type":"bot.chat.ended","data":{"bot":"b","channel":"web","chat":"c","resolvd":true}}`
-	code, out, end = runProgram(t, hint, "check", "-")
+	code, out, end = runCommand(t, hint, "check", "-")
 	require.Equal(t, 0, code)
 	require.Equal(t, "line 1: hint: data.resolvd is unknown and ignored; did you mean resolved?\n", out)
 	require.Equal(t, "warning for replay, report and backfill: no event has a time, so the events cannot be assigned to any period; set the time attribute on every event\n1 event, 0 rejected, 1 hint\n", end)
-	code, _, _ = runProgram(t, hint, "check", "--strict", "-")
+	code, _, _ = runCommand(t, hint, "check", "--strict", "-")
 	require.Equal(t, 1, code)
-	code, out, _ = runProgram(t, strings.Replace(hint, "bot.chat", "bot.chats", 1), "check", "-")
+	code, out, _ = runCommand(t, strings.Replace(hint, "bot.chat", "bot.chats", 1), "check", "-")
 	require.Equal(t, 1, code)
 	require.Equal(t, "line 1: unknown_type: type is \"bot.chats.ended\"; did you mean bot.chat.ended?\n", out)
 
 	for _, command := range []string{"replay ", "check ", "report --events=", "backfill --events=", "check-config --config.file="} {
-		code, out, text := runProgram(t, "", strings.Fields(command+filepath.Join(t.TempDir(), "nothing.ndjson"))...)
+		code, out, text := runCommand(t, "", strings.Fields(command+filepath.Join(t.TempDir(), "nothing.ndjson"))...)
 		require.Equal(t, 2, code, command)
 		require.Empty(t, out)
 		require.Contains(t, text, "nothing.ndjson")
 	}
 	for _, command := range []string{"replay", "check"} {
-		code, out, text := runProgram(t, "BZh91AY&SY", command, "-")
+		code, out, text := runCommand(t, "BZh91AY&SY", command, "-")
 		require.Equal(t, 2, code)
 		require.Empty(t, out)
 		require.Contains(t, text, "failed to read standard input: unsupported format: the input is compressed with bzip2;")
-		code, _, text = runProgram(t, "", command, sample, "--config.file="+writeTempFile(t, "c.yml", "chats: {idle: 1h}"))
+		code, _, text = runCommand(t, "", command, sample, "--config.file="+writeTempFile(t, "c.yml", "chats: {idle: 1h}"))
 		require.Equal(t, 2, code)
 		require.Contains(t, text, "unknown setting chats.idle")
 	}
@@ -159,7 +159,7 @@ func readSample(t *testing.T) string {
 
 func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
 	url, nc := startBroker(t)
-	code, out, end := runProgram(t, "", "check", "--nats", "--nats.url="+url)
+	code, out, end := runCommand(t, "", "check", "--nats", "--nats.url="+url)
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
 	require.Equal(t, "0 events, 0 rejected, 0 hints\n", end)
@@ -168,12 +168,12 @@ func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
 			Header: nats.Header{"ce-specversion": {"1.0"}, "ce-id": {id}, "ce-source": {"/b"}, "ce-type": {"bot.chat.ended"}, "ce-time": {"noon"}}}, proctest.Timeout)
 		require.NoError(t, err)
 	}
-	code, out, end = runProgram(t, "", "check", "--nats", "--nats.url="+url, "--last=2")
+	code, out, end = runCommand(t, "", "check", "--nats", "--nats.url="+url, "--last=2")
 	require.Equal(t, 1, code)
 	require.Equal(t, 2, strings.Count(out, "invalid_value: time is \"noon\""))
 	require.Contains(t, out, "message 2 on bot.events.shop: ")
 	require.Equal(t, "2 events, 2 rejected, 0 hints\n", end)
-	code, _, text := runProgram(t, "", "check", "--nats", "--nats.url="+url, "--nats.stream=NONE")
+	code, _, text := runCommand(t, "", "check", "--nats", "--nats.url="+url, "--nats.stream=NONE")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "NONE")
 }
@@ -185,6 +185,6 @@ func TestExplainNumbersTheEventsOnOneLine(t *testing.T) {
 }
 
 func TestCheckWarnsAboutAnUnsortedFileOnlyForReplay(t *testing.T) {
-	_, _, stderr := runProgram(t, eventLine(7200, "chat.ended", "a", "")+eventLine(0, "chat.ended", "b", ""), "check", "-")
+	_, _, stderr := runCommand(t, eventLine(7200, "chat.ended", "a", "")+eventLine(0, "chat.ended", "b", ""), "check", "-")
 	require.Regexp(t, `^warning for replay: .*sort the file by time\n2 events`, stderr)
 }

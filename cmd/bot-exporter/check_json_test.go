@@ -105,7 +105,7 @@ func TestCheckReportsOnlyMatchingEvents(t *testing.T) {
 			require.Equal(t, 6-len(want), doc.Totals["excluded"])
 		})
 	}
-	code, out, totals := runProgram(t, strings.TrimSuffix(events, "{}\n"), "check", "-", "--bot=other")
+	code, out, totals := runCommand(t, strings.TrimSuffix(events, "{}\n"), "check", "-", "--bot=other")
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
 	require.Equal(t, "0 events, 0 rejected, 0 hints; left out 5 events because of --from, --to, --bot or --channel\n", totals)

@@ -23,7 +23,7 @@ func TestStrictCheckPassesWithHintsAddedAfterRelease040(t *testing.T) {
 
 func TestStrictCheckNamesTheHintThatMakesItFail(t *testing.T) {
 	events := chatsWith(1, `"user":"anonymous"`, `"fallbak":true`)
-	code, _, stderr := runProgram(t, events, "check", "--strict", "-")
+	code, _, stderr := runCommand(t, events, "check", "--strict", "-")
 	require.Equal(t, 1, code)
 	require.Contains(t, stderr, "the first hint that makes --strict fail is in line 2: hint: data.fallbak is unknown")
 	require.False(t, runJSON[checkDocument](t, 1, events, "check", "--strict", "-").OK)

@@ -18,7 +18,7 @@ a,2026-03-09T10:00:00Z,user,private words
 
 func TestCheckExplainsTheRowsOfATable(t *testing.T) {
 	file := writeTempFile(t, "shop.csv", checkedTable)
-	code, out, totals := runProgram(t, "", "check", file)
+	code, out, totals := runCommand(t, "", "check", file)
 	require.Equal(t, 0, code, totals)
 	require.Contains(t, out, "chat=session_id")
 	require.Contains(t, out, "Skipped 1 row: ")
@@ -39,7 +39,7 @@ func TestCheckExplainsTheRowsOfATable(t *testing.T) {
 func TestCheckFailsIfATableIsRefused(t *testing.T) {
 	table := strings.Replace(checkedTable, "session_id", "zzz", 1)
 	table = strings.ReplaceAll(table, "bot,", "agent,")
-	code, out, stderr := runProgram(t, table, "check", "-")
+	code, out, stderr := runCommand(t, table, "check", "-")
 	require.Equal(t, 1, code)
 	require.Empty(t, out)
 	require.Regexp(t, `--column|--role`, stderr)

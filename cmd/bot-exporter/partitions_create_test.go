@@ -5,16 +5,14 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 func TestPartitionsAreCreatedWithTheirLimitsAndThenPassTheCheck(t *testing.T) {
 	mappings := map[string]string{"bot.events.*.*.*": "bot.p.{{partition(2,1,2,3)}}.{{wildcard(1)}}.{{wildcard(2)}}.{{wildcard(3)}}"}
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, Mappings: mappings})
-	require.NoError(t, err)
-	defer server.Close()
+	server := natstest.EmbeddedWith(t, embedded.Config{NoSync: true, Mappings: mappings})
 	partitions := func(flags string) string {
 		return transcript(t, "partitions --count=2 --nats.url="+server.URL()+" "+flags)
 	}

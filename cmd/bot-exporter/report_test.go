@@ -41,16 +41,16 @@ func TestReportFromPrometheusApproximatesReportFromEvents(t *testing.T) {
 	}
 	events := writeTempFile(t, "events.ndjson", lines.String())
 	data := t.TempDir()
-	code, _, text := runProgram(t, "", "backfill", "--events="+events, "--to=blocks", "--output="+data, "--label=job=bots", "--time.zone=Europe/Rome")
+	code, _, text := runCommand(t, "", "backfill", "--events="+events, "--to=blocks", "--output="+data, "--label=job=bots", "--time.zone=Europe/Rome")
 	require.Equal(t, 0, code, text)
 	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
 	p.Ready()
 
 	for _, by := range []string{"", "day,bot"} {
 		flags := []string{"report", "--time.zone=Europe/Rome", "--from=2026-03-28", "--to=2026-03-31", "--format=csv", "--by=" + by}
-		code, fromEvents, text := runProgram(t, "", append(flags, "--events="+events)...)
+		code, fromEvents, text := runCommand(t, "", append(flags, "--events="+events)...)
 		require.Equal(t, 0, code, text)
-		code, params, text := runProgram(t, "", append(flags, "--prometheus.url="+p.URL())...)
+		code, params, text := runCommand(t, "", append(flags, "--prometheus.url="+p.URL())...)
 		require.Equal(t, 0, code, text)
 		exact, estimated := parseReportCSV(t, fromEvents), parseReportCSV(t, params)
 		maps.DeleteFunc(exact, func(row string, _ float64) bool { return strings.Contains(row, " (in period)") }) // not in Prometheus
@@ -98,15 +98,15 @@ func writeLastDay(t *testing.T) string {
 func TestReportSuggestsAPeriodThatPrometheusHas(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	data := t.TempDir()
-	code, _, text := runProgram(t, "", "backfill", "--events="+writeLastDay(t), "--to=blocks", "--output="+data, "--label=job=bots")
+	code, _, text := runCommand(t, "", "backfill", "--events="+writeLastDay(t), "--to=blocks", "--output="+data, "--label=job=bots")
 	require.Equal(t, 0, code, text)
 	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
 	p.Ready()
-	code, _, text = runProgram(t, "", "report", "--prometheus.url="+p.URL(), "--from=2025-01", "--to=2025-01")
+	code, _, text = runCommand(t, "", "report", "--prometheus.url="+p.URL(), "--from=2025-01", "--to=2025-01")
 	require.Equal(t, 1, code)
 	try := regexp.MustCompile(`none for the period ending 2025-02-01 00:00:00; try (--from=\S+)`).FindStringSubmatch(text)
 	require.NotNil(t, try, text)
-	code, out, text := runProgram(t, "", "report", "--prometheus.url="+p.URL(), try[1])
+	code, out, text := runCommand(t, "", "report", "--prometheus.url="+p.URL(), try[1])
 	require.Equal(t, 0, code, text)
 	require.Contains(t, out, "User messages")
 }
@@ -122,7 +122,7 @@ func TestReportFromStreamMatchesTheExporter(t *testing.T) {
 	_, page := d.Get("/")
 	from := regexp.MustCompile(`--from=[\d-]+`).FindString(page)
 	d.Until("the report includes the last events", func() bool {
-		_, out, _ := runProgram(t, "", "report", "--nats.url="+url, from, "--format=csv", "--time.zone=Etc/GMT+12")
+		_, out, _ := runCommand(t, "", "report", "--nats.url="+url, from, "--format=csv", "--time.zone=Etc/GMT+12")
 		for kpi, metric := range map[string]string{"Messages,Messages": "bot_messages_total", "Chats,Chats": "bot_chats_started_total", "Clicks,Clicks": "bot_clicks_total"} {
 			if !strings.Contains(out, fmt.Sprintf("\r\n%s,count,%v,\r\n", kpi, d.value(metric))) {
 				return false
@@ -134,7 +134,7 @@ func TestReportFromStreamMatchesTheExporter(t *testing.T) {
 
 func TestReportWritesAFileAndRejectsInvalidFlags(t *testing.T) {
 	page := filepath.Join(t.TempDir(), "week.html")
-	code, out, text := runProgram(t, "", "report", "--events="+sample, "--from=2026-03-02", "--to=2026-03-02", "--format=html", "--output="+page)
+	code, out, text := runCommand(t, "", "report", "--events="+sample, "--from=2026-03-02", "--to=2026-03-02", "--format=html", "--output="+page)
 	require.Equal(t, 0, code, text)
 	require.Empty(t, out)
 	require.FileExists(t, page)
@@ -150,15 +150,15 @@ func TestReportWritesAFileAndRejectsInvalidFlags(t *testing.T) {
 		"--prometheus.config.file=" + sample + " --prometheus.url=http://127.0.0.1:1": "failed to load the HTTP client configuration",
 	} {
 		t.Run(flag, func(t *testing.T) {
-			code, _, text := runProgram(t, "", append([]string{"report", "--events=" + sample}, strings.Fields(flag)...)...)
+			code, _, text := runCommand(t, "", append([]string{"report", "--events=" + sample}, strings.Fields(flag)...)...)
 			require.Equal(t, 2, code, flag)
 			require.Contains(t, text, wantText, flag)
 		})
 	}
-	code, _, text = runProgram(t, "", "report", sample)
+	code, _, text = runCommand(t, "", "report", sample)
 	require.Equal(t, 1, code)
 	require.Regexp(t, `no data from \S+ 00:00 to \S+ 00:00: .*try --from=2026-03-02 --to=2026-03-03`, text)
-	code, _, text = runProgram(t, "", "report", sample, "--events="+sample)
+	code, _, text = runCommand(t, "", "report", sample, "--events="+sample)
 	require.Equal(t, 2, code)
 	require.Contains(t, text, "more than one input file given")
 }
@@ -168,13 +168,13 @@ func TestReportWritesAFileAndRejectsInvalidFlags(t *testing.T) {
 func TestReportShowsMoneySavedWithChatValue(t *testing.T) {
 	flags := []string{"report", sample, "--from=2026-03-02", "--to=2026-03-02"}
 	worth := append(flags[:len(flags):len(flags)], "--chat-value=4 EUR")
-	_, without, _ := runProgram(t, "", flags...)
-	code, with, text := runProgram(t, "", worth...)
+	_, without, _ := runCommand(t, "", flags...)
+	code, with, text := runCommand(t, "", worth...)
 	require.Equal(t, 0, code, text)
 	require.NotContains(t, without, "MONEY SAVED")
 	require.Regexp(t, `\nMONEY SAVED +value\n  Net savings in EUR +\d`, with)
-	_, without, _ = runProgram(t, "", append(flags, "--format=csv")...)
-	_, with, _ = runProgram(t, "", append(worth, "--format=csv")...)
+	_, without, _ = runCommand(t, "", append(flags, "--format=csv")...)
+	_, with, _ = runCommand(t, "", append(worth, "--format=csv")...)
 	require.Equal(t, without, with)
 }
 
@@ -215,7 +215,7 @@ func TestReportFormatFollowsTheFileExtension(t *testing.T) {
 	for name, begins := range map[string]string{"week.htm": "<!doctype html>", "week.HTML": "<!doctype html>", "week.Csv": "module,", "week.txt": "Monday, 2 March 2026\n"} {
 		t.Run(name, func(t *testing.T) {
 			output := filepath.Join(t.TempDir(), name)
-			code, _, text := runProgram(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--output="+output)
+			code, _, text := runCommand(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--output="+output)
 			require.Equal(t, 0, code, text)
 			written, err := os.ReadFile(output)
 			require.NoError(t, err)
@@ -253,7 +253,7 @@ func TestOfflineCommandsFailWithoutValidEvents(t *testing.T) {
 	_, err := nc.Request("bot.events.b", []byte("{}"), proctest.Timeout)
 	require.NoError(t, err)
 	for _, command := range []string{"report", "backfill", "chats", "verdict", "why BotSilent"} {
-		code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url="+url)...)
+		code, _, text := runCommand(t, "", append(strings.Fields(command), "--nats.url="+url)...)
 		require.Equal(t, 1, code, command)
 		require.Contains(t, text, "bot-exporter: stream BOT_EVENTS has no valid events; to see why, run ", command)
 		require.Contains(t, text, " check --nats --nats.url="+url+`"`, command)
@@ -271,7 +271,7 @@ func TestCommandsReportThatNATSIsUnreachable(t *testing.T) {
 		"simulate --rate=1000 --events=1": `(: .*connection refused)?` + remedy, // The connection error may not have arrived yet, so it is optional.
 	} {
 		t.Run(command, func(t *testing.T) {
-			code, _, text := runProgram(t, "", append(strings.Fields(command), "--nats.url=127.0.0.1:1")...)
+			code, _, text := runCommand(t, "", append(strings.Fields(command), "--nats.url=127.0.0.1:1")...)
 			require.Equal(t, 1, code, command)
 			require.Regexp(t, `(?m)^bot-exporter: .*not connected to NATS at nats://127.0.0.1:1`+why+`$`, text)
 			if strings.HasPrefix(command, "simulate") {
@@ -299,7 +299,7 @@ func TestReportExplainsCutPeriodsOnStandardError(t *testing.T) {
 		{"a complete period needs no note", "csv", "2026-03-01", 0},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			code, out, stderr := runProgram(t, "", "report", events, "--from="+c.day, "--to="+c.day, "--format="+c.format)
+			code, out, stderr := runCommand(t, "", "report", events, "--from="+c.day, "--to="+c.day, "--format="+c.format)
 			require.Zero(t, code, stderr)
 			require.Equal(t, c.notes, strings.Count(stderr, note), stderr)
 			require.NotContains(t, out, "both periods were shortened", "this note must appear only on standard error")

@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 )
 
 // eventLine returns an event whose sender has the form "SOURCE BOT CHANNEL CHAT". The fields start with a comma.
@@ -113,9 +114,7 @@ func serveEvents(t *testing.T, events string) *embedded.Server {
 		messages = append(messages, embedded.Message{Subject: "bot.events.shop", Stored: time.Unix(0, m.Stored), Data: bytes.Clone(m.Payload)})
 		return nil
 	}))
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, server.Close()) })
+	server := natstest.Embedded(t)
 	settings := jetstream.StreamSettings{Name: cli.DefaultStream, Subjects: []string{"bot.events.>"}}
 	streamConfig := settings.Config()
 	streamConfig.MaxAge = 0

@@ -26,6 +26,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -227,9 +228,7 @@ type testStream struct {
 
 func startStream(t *testing.T, daysAgo ...int) testStream {
 	t.Helper()
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, server.Close()) })
+	server := natstest.Embedded(t)
 	require.NoError(t, storeMessages(t.Context(), server, daysAgo...))
 	nc, js := connect(t, server.URL())
 	return testStream{server, nc, js}

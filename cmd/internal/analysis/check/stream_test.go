@@ -14,15 +14,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
-	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 func TestOutputForAStream(t *testing.T) {
-	server, err := embedded.Start(t.Context(), embedded.Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true})
-	require.NoError(t, err)
-	t.Cleanup(func() { require.NoError(t, server.Close()) })
+	server := natstest.Embedded(t)
 	nc, err := jetstream.Connect(t.Context(), jetstream.Config{URLs: []string{server.URL()}})
 	require.NoError(t, err)
 	defer nc.Close()
