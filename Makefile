@@ -93,7 +93,7 @@ SHORT_FLAG = $(if $(SHORT),-short)
 
 # Some tests mostly wait for a server, so running four packages at once is faster even on two cores.
 .PHONY: test
-test: ## Run the fast tests of every package (about a minute; needs only Go)
+test: ## Run the fast tests of every package (needs only Go)
 	@env $(addprefix -u ,$(TOOL_VARIABLES)) $(GO) test -short -p 4 -timeout 30m ./...
 
 .PHONY: check
