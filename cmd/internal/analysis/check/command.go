@@ -51,7 +51,7 @@ func Command(app *kingpin.Application) (string, cli.Command) {
 	flags := cli.AddAnalysisFlags(cmd, cli.AnalysisCommand{
 		File: cli.InputFileHelp + " The file may contain OTLP traces instead. Specify only one file.",
 		From: "Report only events at or after this time. " + report.TimeHelp,
-		To:   "Report only events up to this time (inclusive), in the same format as --from.",
+		To:   "Report only events up to this time, in the same format as --from.",
 		Format: "Output format: text or json. By default, the format is json if the name of the --output file ends in .json, and text " +
 			"otherwise.",
 		Formats: []string{"text", "json"},
