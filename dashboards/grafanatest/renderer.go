@@ -55,7 +55,8 @@ func (r *Renderer) Render(out io.Writer, seen map[string]bool) {
 	}
 	fmt.Fprint(out, r.out)
 	r.out = &strings.Builder{}
-	for _, m := range d.Classic.Annotations.List {
+	for i := range d.Classic.Annotations.List {
+		m := &d.Classic.Annotations.List[i]
 		for _, found := range r.Query(*m.Expr) {
 			when := r.End
 			if *m.UseValueForTime {

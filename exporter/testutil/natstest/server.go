@@ -98,7 +98,7 @@ func start(t testing.TB, o *server.Options) *Server {
 	s := &Server{Options: o, t: t}
 	require.NoError(t, s.run())
 	t.Cleanup(func() { require.NoError(t, s.Close()) })
-	o.Port = s.NATS().Addr().(*net.TCPAddr).Port
+	o.Port = s.NATS().Addr().(*net.TCPAddr).Port //nolint:errcheck // the server listens on TCP
 	return s
 }
 

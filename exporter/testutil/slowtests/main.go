@@ -24,7 +24,7 @@ var markers = []string{"Short", "Skip", "Skipf", "SkipNow", "Getenv", "LookupEnv
 
 var (
 	testName  = regexp.MustCompile(`^(Test|Fuzz|Example)`)
-	helperDir = regexp.MustCompile(`testutil|test$`)
+	helperDir = regexp.MustCompile(`test(util|$)`)
 )
 
 func main() {

@@ -69,7 +69,8 @@ func newConverter(s *scanner, summary *Summary) (*converter, error) {
 	if err := c.chooseScales(); err != nil {
 		return nil, err
 	}
-	return c, c.keepInternalIfNecessary()
+	err := c.keepInternalIfNecessary()
+	return c, err
 }
 
 // chooseScales picks at most one column of ratings and one of CSAT scores.

@@ -64,8 +64,8 @@ func roleInExport(c *column, key string, seen map[string]bool) role {
 // wordsOfExports joins one list of words from each known export.
 func wordsOfExports(list func(exports.Export) string) string {
 	var all []string
-	for _, e := range exports.Known {
-		all = append(all, list(e))
+	for i := range exports.Known {
+		all = append(all, list(exports.Known[i]))
 	}
 	return strings.Join(all, " ")
 }

@@ -157,7 +157,8 @@ var (
 		compounds("user human customer visitor", "message msg question input query prompt text utterance request")+
 			"=question questiontext inputtranscript requesttext requestinputtext queryinputtexttext querytext "+
 			"=frage =pregunta =pergunta =domanda =vraag =вопрос =質問 =问题 =질문",
-		"=query =inputtext =inputmessage =utterance utterancetext =requestinput", "=prompt", "=input", "=request", "=message =text", "=messagetext")
+		"=query =inputtext =inputmessage =utterance utterancetext =requestinput", "=prompt", "=input", "=request",
+		"=message =text", "=messagetext")
 	answerNames = ranked(
 		compounds("bot chatbot assistant ai llm gpt model", "response reply answer message msg output text")+
 			compounds("generated final system", "response reply answer")+

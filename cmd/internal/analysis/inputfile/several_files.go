@@ -91,7 +91,7 @@ func (f *File) explainContainer(err error) error {
 	if zipErr != nil {
 		return err
 	}
-	defer archive.Close()
+	defer func() { _ = archive.Close() }()
 	dir := unusedName(strings.TrimSuffix(filepath.Base(f.Name), filepath.Ext(f.Name)) + "-unzipped")
 	// With -n, the command can be repeated without questions about existing files.
 	unpack := fmt.Sprintf("unzip -qn %s -d %s && ", quotePath(f.Name), quotePath(dir))
@@ -158,7 +158,7 @@ func isUTF16(container fs.FS, name string) bool {
 	if err != nil {
 		return false
 	}
-	defer file.Close()
+	defer func() { _ = file.Close() }()
 	mark, _ := io.ReadAll(io.LimitReader(file, 2))
 	return string(mark) == "\xff\xfe" || string(mark) == "\xfe\xff"
 }

@@ -71,13 +71,14 @@ func (m *Model) ratesFor(inputTokens uint64) rates {
 		}
 	}
 	for _, s := range m.tiers {
-		if input > s.above && s.input != nil {
-			r.input = s.input
-			r.output = cmp.Or(s.output, m.output)
-			r.reasoning = cmp.Or(s.reasoning, s.output, m.reasoning)
-			r.cacheRead = s.cacheRead
-			r.cacheWrite = s.cacheWrite
+		if input <= s.above || s.input == nil {
+			continue
 		}
+		r.input = s.input
+		r.output = cmp.Or(s.output, m.output)
+		r.reasoning = cmp.Or(s.reasoning, s.output, m.reasoning)
+		r.cacheRead = s.cacheRead
+		r.cacheWrite = s.cacheWrite
 	}
 	return r
 }

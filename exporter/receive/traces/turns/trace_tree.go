@@ -130,15 +130,16 @@ func (a *Assembler) insert(t *traceTree, s *Step) *node {
 	n.firstArrivalAt = a.now
 	n.turnStep = n.Kind() == event.LLMCalled && !t.voice && n.canStartTurn()
 	for _, child := range n.children {
-		if !child.counted {
-			child.parent = n
-			child.ancestor = n
-			child.missing = nil
-			a.unschedule(child)
-			n.firstArrivalAt = min(n.firstArrivalAt, child.firstArrivalAt)
-			if child.turnStep && !n.IsAgent() {
-				n.turnStep = true
-			}
+		if child.counted {
+			continue
+		}
+		child.parent = n
+		child.ancestor = n
+		child.missing = nil
+		a.unschedule(child)
+		n.firstArrivalAt = min(n.firstArrivalAt, child.firstArrivalAt)
+		if child.turnStep && !n.IsAgent() {
+			n.turnStep = true
 		}
 	}
 	if s.ParentID() != "" {
