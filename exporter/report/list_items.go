@@ -25,10 +25,7 @@ func (b *builder) items(kpi int) []item {
 	k := &b.query.KPIs[kpi]
 	by := len(b.query.By)
 	all := map[string]*item{}
-	for c, v := range b.result.values {
-		if c.kpi != kpi || c.span >= 2*len(b.spans) {
-			continue
-		}
+	for _, c := range b.result.cellsOf(kpi, 2*len(b.spans)) {
 		labels := splitLabels(c.group, by+len(k.GroupBy))
 		values := joinLabels(labels[by:])
 		group := joinLabels(labels[:by])
@@ -40,7 +37,7 @@ func (b *builder) items(kpi int) []item {
 			i.groups = append(i.groups, group)
 		}
 		if c.span >= len(b.spans) {
-			i.total += v
+			i.total += b.result.values[c]
 			i.current = true
 		}
 	}

@@ -163,17 +163,8 @@ func (r *Report) totals(k collectors.KPI) map[string]periodValues {
 	if i < 0 {
 		return nil
 	}
-	kpi := r.perBot[i].index
-	var cells []cell
-	for c := range r.result.Summary.values {
-		if c.kpi == kpi && c.span < len(periodValues{}) {
-			cells = append(cells, c)
-		}
-	}
-	// Add in a fixed order, so that rounding errors are the same in every run.
-	slices.SortFunc(cells, func(a, b cell) int { return strings.Compare(a.group, b.group) })
 	sums := map[string]periodValues{}
-	for _, c := range cells {
+	for _, c := range r.result.Summary.cellsOf(r.perBot[i].index, len(periodValues{})) {
 		item := k.ItemName(splitLabels(c.group, 1+len(k.GroupBy))[1:])
 		sum := sums[item]
 		sum[c.span] += r.result.Summary.values[c]

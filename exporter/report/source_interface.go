@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"math"
@@ -216,6 +217,19 @@ func (q *Query) earlyEnd(result *Result) (at time.Time, early bool) {
 type cell struct {
 	kpi, span int
 	group     string // label values, encoded by joinLabels
+}
+
+// cellsOf returns the cells of a KPI in the first spans. Their order is fixed, so that a sum of their
+// values has the same rounding error in every run.
+func (result *Result) cellsOf(kpi, spans int) []cell {
+	var cells []cell
+	for c := range result.values {
+		if c.kpi == kpi && c.span < spans {
+			cells = append(cells, c)
+		}
+	}
+	slices.SortFunc(cells, func(a, b cell) int { return cmp.Or(strings.Compare(a.group, b.group), cmp.Compare(a.span, b.span)) })
+	return cells
 }
 
 func (result *Result) put(kpi, span int, group []string, v float64) {

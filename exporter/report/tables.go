@@ -155,7 +155,7 @@ func (b *builder) grid(breakdown *collectors.Breakdown, firstKPI int, groups [][
 	for _, group := range slices.Concat(groups...) {
 		items[joinLabels(splitLabels(group, n)[:n])] = true
 	}
-	for item := range items {
+	for _, item := range slices.Sorted(maps.Keys(items)) {
 		g.rows = append(g.rows, gridRow{item: item})
 	}
 	for i := range breakdown.Columns {
