@@ -92,7 +92,7 @@ const (
 	outcomeWords        = "=outcome =sessionoutcome =resolution =status"
 
 	trueIsUser = "isuser fromuser isfromuser iscreatedbyuser ishuman iscustomer isusermessage inbound incoming isinbound isincoming"
-	trueIsBot  = "isbot frombot isfrombot isassistant isai isbotmessage bot outbound outgoing isoutbound isoutgoing"
+	trueIsBot  = "isbot frombot isfrombot isassistant isai isbotmessage bot outbound outgoing isoutbound isoutgoing fromme isfromme"
 )
 
 var (

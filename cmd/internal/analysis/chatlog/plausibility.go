@@ -159,6 +159,8 @@ var remedies = map[string]string{
 	skipNoChat:    "add " + chatRemedy,
 	skipNoTime:    "add --column time=NAME",
 	skipEmptyPair: "add --column question=NAME or --column answer=NAME",
+
+	rows.SkipUnreadList: "export the file with one list of chats or rows, and one list of messages in each chat",
 }
 
 // remedyFor returns the remedy for the most frequent reason.

@@ -112,7 +112,7 @@ func (l *layout) findTimes() error {
 	c := l.column(colTime)
 	switch {
 	case c == nil:
-		return l.refuse("cannot find the time of each message; add --column time=NAME")
+		return l.refuse("cannot find the time of each message; add --column time=NAME, or export the messages with their times")
 	case !c.mostly(func(v string) bool { return mayBeTime(v) && !looksLikeSentence(v) || times.Looks(v) }):
 		return l.refuse("column %s does not contain times; add --column time=NAME", display(c.name))
 	case c.outer:

@@ -15,7 +15,7 @@ var knownRoles = words(map[role]string{
 	roleUser: "user human customer visitor client contact lead guest caller enduser prompter usermessage humanmessage userinput " +
 		"question request incoming inbound in kunde nutzer benutzer cliente usuario utilisateur tobot",
 	roleBot: "bot assistant ai chatbot agentbot aiagent aiassistant virtualagent virtualassistant model gpt chatgpt apimessage " +
-		"assistantmessage aimessage botmessage botresponse touser " +
+		"assistantmessage aimessage botmessage botresponse modelresponse airesponse assistantresponse touser " +
 		"answer response outgoing outbound outboundreply outboundapi out assistent asistente",
 	roleOperator: "operator admin humanagent liveagent staff teammate mitarbeiter conseiller opérateur operador atendente",
 	roleSkip:     notMessages + "developer error survey " + wordsOfExports(func(e exports.Export) string { return e.Steps }),

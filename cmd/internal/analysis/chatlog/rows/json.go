@@ -135,8 +135,9 @@ func (j *jsonReader) detect(sample []byte) error {
 			records = append(records, record)
 		}
 	}
+	records = records[:min(len(records), sampleRecords)]
 	chats, rows := 0, 0
-	for _, record := range records[:min(len(records), sampleRecords)] {
+	for _, record := range records {
 		_, hasOpening := j.opening(record)
 		if hasOpening || j.isChat(record) {
 			chats++
@@ -148,6 +149,7 @@ func (j *jsonReader) detect(sample []byte) error {
 	if j.nested {
 		j.format += " with nested messages"
 	}
+	j.stream.signature = j.findSignature(records)
 	return nil
 }
 
@@ -196,18 +198,26 @@ func (j *jsonReader) next() (Row, error) {
 		j.line = line
 		j.lineOffset = 0
 		j.chat = -1
-		switch {
-		case j.nested && j.hasChildren(0):
-			j.queueChat(0)
-		case j.kind(0) == '{':
-			j.queueMessage(pendingRow{chat: -1})
-		default:
-			j.skipped[skipNotObject]++
+		j.queueRecord(0)
+		if j.nested {
+			j.countUnread()
 		}
 	}
 	p := j.pending[j.returned]
 	j.returned++
 	return j.row(p)
+}
+
+// queueRecord queues a row, or the messages of a chat.
+func (j *jsonReader) queueRecord(record int32) {
+	switch {
+	case j.nested && (j.hasChildren(record) || j.kind(record) == '['):
+		j.queueChat(record)
+	case j.kind(record) == '{':
+		j.queueMessage(pendingRow{message: record, chat: -1})
+	default:
+		j.skipped[skipNotObject]++
+	}
 }
 
 // queueChat queues the messages of a chat, or of all the chats in an object such as a user.

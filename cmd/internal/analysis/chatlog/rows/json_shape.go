@@ -172,7 +172,7 @@ func (s *shapes) judge(n int32) confidence {
 	switch {
 	case named && timed && hasMessageKeys:
 		return certain
-	case timed && (elements.isRow() || hasTypedText):
+	case timed && (elements.isRow() || elements.isAnsweredText() || hasTypedText):
 		return unnamed
 	case named && elements.isRow():
 		return untimed
@@ -224,7 +224,8 @@ func (s *shapes) search(n int32) (best content) {
 	// because they may name the participants of a chat.
 	own := s.traitsOf(n)
 	isTurn := own.isTurn() && own.has(questionKey|answerKey)
-	isMessage := own.isMessage() && best.confidence != certain
+	hasText := own.isMessage() || own.isAnsweredText()
+	isMessage := hasText && best.confidence != certain
 	isAnswered := own.isMessage() && s.replies(n) == best.list
 	if isTurn || isMessage || isAnswered {
 		return content{}

@@ -22,6 +22,8 @@ type jsonStream struct {
 	keyed   bool     // whether that list is an object
 	key     []byte   // key of the current record in such a list
 
+	signature signature
+
 	lines             bool  // whether each line is a record, so that a damaged line can be skipped
 	start             int64 // offset in the input at which the decoder started
 	records, badLines int
@@ -134,12 +136,7 @@ func (s *jsonStream) readMember(wanted string) error {
 	if key.String() == wanted && (d.PeekKind() == '[' || d.PeekKind() == '{') {
 		return s.enter()
 	}
-	for depth := d.StackDepth(); ; { // skip by token, because the member may be larger than a record
-		if _, err := d.ReadToken(); err != nil || d.StackDepth() == depth {
-			return err
-		}
-		s.input.lineAt(s.offset())
-	}
+	return s.skipValue()
 }
 
 // explain replaces the decoder's errors, which quote the input.

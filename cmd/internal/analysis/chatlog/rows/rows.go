@@ -35,6 +35,9 @@ const (
 	skipInvalidJSON    = "invalid JSON"
 	skipNoList         = "JSON object without the list of rows"
 	skipEmptyChat      = "chat without messages"
+
+	// SkipUnreadList is the reason for a JSON object that looks like a message, but is outside the lists that were read.
+	SkipUnreadList = "in another list of the JSON"
 )
 
 // IsLoss reports whether the rows that a Reader skipped for a reason may have been messages, given the number of rows that were used.
@@ -42,7 +45,7 @@ func IsLoss(reason string, skipped, used int) bool {
 	if reason == skipEmptyChat {
 		return skipped > used // then messages were probably taken for chats
 	}
-	return slices.Contains([]string{skipExtraCells, skipBrokenQuotes, skipNotObject, skipInvalidJSON, skipNoList}, reason)
+	return slices.Contains([]string{skipExtraCells, skipBrokenQuotes, skipNotObject, skipInvalidJSON, skipNoList, SkipUnreadList}, reason)
 }
 
 // Row is one row of a table.

@@ -87,4 +87,7 @@ func (t traits) isTurn() bool { return t.has(questionKey|userKey) && t.has(answe
 // isMessage reports whether an object has a text and its author.
 func (t traits) isMessage() bool { return t.has(textKey) && t.has(speakerKey) }
 
+// isAnsweredText reports whether an object has an answer next to a text that may be its question, such as "message" and "reply".
+func (t traits) isAnsweredText() bool { return t.has(textKey) && t.has(answerKey) }
+
 func (t traits) isRow() bool { return t.isTurn() || t.isMessage() }
