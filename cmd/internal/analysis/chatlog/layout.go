@@ -37,7 +37,7 @@ type layout struct {
 	export     exports.Export // the zero value unless the columns identify a known export
 	warnings   []string
 
-	// tolerant turns the refusals about roles and times into warnings. It is set for the tables with nested replies or with the roles of
+	// tolerant turns the refusals about roles, IDs and times into warnings. It is set for tables with nested replies or with the roles of
 	// recipients, because version 0.5.0 read other rows or columns of them, and a table that it accepted must never be refused.
 	tolerant bool
 }

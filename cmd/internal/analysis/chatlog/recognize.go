@@ -284,14 +284,19 @@ func (l *layout) mayIdentifyChats(c *column) bool {
 
 // useUnambiguous uses the first candidate, provided that the others would group the rows in the same way.
 func (l *layout) useUnambiguous(m meaning, candidates []*column, sample []rows.Row) error {
-	for _, other := range candidates[min(1, len(candidates)):] {
-		if c := candidates[0]; !equivalent(c, other, sample) {
-			return l.refuse("both %s and %s could identify the %s; add %s or %s",
-				display(c.name), display(other.name), m, columnFlag(m, c), columnFlag(m, other))
-		}
+	c := first(candidates)
+	l.use(m, c)
+	i := slices.IndexFunc(candidates, func(other *column) bool { return other != c && !equivalent(c, other, sample) })
+	if i < 0 {
+		return nil
 	}
-	l.use(m, first(candidates))
-	return nil
+	other := candidates[i]
+	if l.tolerant {
+		l.warnAboutTie(m, other)
+		return nil
+	}
+	return l.refuse("both %s and %s could identify the %s; add %s or %s",
+		display(c.name), display(other.name), m, columnFlag(m, c), columnFlag(m, other))
 }
 
 func (l *layout) findResponseTime() error {
