@@ -146,7 +146,8 @@ func (c *checkpointer) saveCheckpoint() error {
 	at := c.engine.Position()
 	forced := c.forced.Swap(false)
 	unchanged := c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.hasUnsavedSettings()
-	if at.Created.IsZero() || unchanged && !forced {
+	isNeeded := forced || !unchanged
+	if at.Created.IsZero() || !isNeeded {
 		c.savedAt.Store(&checkedAt)
 		return nil
 	}

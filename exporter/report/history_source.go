@@ -39,7 +39,8 @@ func (h *History) Suits(p Period) bool {
 		return false
 	}
 	isOnStep := func(t time.Time) bool { return t.Equal(t.Truncate(history.Resolution)) }
-	if isWholeDays(p.requested) || isOnStep(p.From) && isOnStep(p.To) {
+	isWholeSteps := isOnStep(p.From) && isOnStep(p.To)
+	if isWholeDays(p.requested) || isWholeSteps {
 		return true
 	}
 	// Nobody has chosen the exact times of a period such as the last seven days.

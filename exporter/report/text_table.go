@@ -64,7 +64,10 @@ func (r *Report) moduleLines(title string, kpis [][]Row, tables []Table) [][]str
 	rows := slices.Concat(slices.DeleteFunc(slices.Clone(kpis), hasNoValues)...)
 	for i := range rows {
 		row := &rows[i]
-		if row.rank >= maxListItems || row.Item != "" && r.inTable(row, tables) {
+		if row.rank >= maxListItems {
+			continue
+		}
+		if row.Item != "" && r.inTable(row, tables) {
 			continue
 		}
 		values = append(values, r.line("  "+truncateName(row.Name()), row.Group, compared,

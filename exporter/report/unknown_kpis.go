@@ -130,7 +130,8 @@ func (r *Report) missingForItem(k *collectors.KPI, item string, within Pair) *co
 // counts and its values other than 0, because they are correct for its events. Only a rate or an
 // average of 0 would be mistaken for a result.
 func (in *fileInput) withoutSignal(v float64, unit collectors.Unit) float64 {
-	if in.chatLog != nil || v == 0 && unit != collectors.UnitCount {
+	isMisleadingZero := v == 0 && unit != collectors.UnitCount
+	if in.chatLog != nil || isMisleadingZero {
 		return math.NaN()
 	}
 	return v

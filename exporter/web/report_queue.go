@@ -198,7 +198,8 @@ func (r *Reporter) run(ctx context.Context, j *reportJob, e Engine) {
 	for _, cached := range r.cache {
 		size += cached.result.size()
 	}
-	for len(r.cache) > maxCachedReports || size > maxCachedBytes && len(r.cache) > 1 {
+	isOverfull := func() bool { return len(r.cache) > maxCachedReports || size > maxCachedBytes }
+	for len(r.cache) > 1 && isOverfull() {
 		size -= r.cache[0].result.size()
 		r.cache = slices.Delete(r.cache, 0, 1)
 	}

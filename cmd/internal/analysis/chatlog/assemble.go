@@ -202,7 +202,8 @@ func (a *assembler) toMessages(rows []entry) {
 		m.score = 0
 		m.topic = topic
 		m.flags = row.flags &^ isFallback
-		if row.role == roleUser || a.pairs && row.is(hasText) {
+		isPairWithQuestion := a.pairs && row.is(hasText)
+		if row.role == roleUser || isPairWithQuestion {
 			m.role = roleUser
 			fallback = false
 			asked = true
@@ -301,7 +302,8 @@ func (a *assembler) applyDelays() {
 			question = m
 		case m.role != roleUser && question != nil:
 			a.answers++
-			if m.is(hasDelay) || !a.pairs && m.at > question.at {
+			hasOwnTime := !a.pairs && m.at > question.at
+			if m.is(hasDelay) || hasOwnTime {
 				a.timedAnswers++
 			}
 			question = nil

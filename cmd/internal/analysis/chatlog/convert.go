@@ -94,7 +94,8 @@ func (c *converter) chooseScales() error {
 			return c.refuse("cannot use column %s as the %s, because %s", name, candidate.meaning, problem)
 		case problem != "":
 			c.warn("Column %s is not used, because %s.", name, problem)
-		case s == nil || c.given[s.meaning] && !candidate.given:
+		case s == nil:
+		case c.given[s.meaning] && !candidate.given:
 		case chosen.scale != nil:
 			c.warn("Column %s is not used, because another column has the CSAT scores.", name)
 		default:

@@ -104,6 +104,14 @@ func (l *layout) findContent(m meaning, names, vague vocabulary) (columns []*col
 
 func hasTimes(c *column) bool { return c.mostly(times.Looks) }
 
+// resemblesTime also accepts a time that is invalid, so that package times can explain what is wrong with it.
+func resemblesTime(cell string) bool {
+	if times.Looks(cell) {
+		return true
+	}
+	return mayBeTime(cell) && !looksLikeSentence(cell)
+}
+
 // findTimes finds the time of a row, which may be split into a date and a time of day, and the time of its answer.
 func (l *layout) findTimes() error {
 	if l.open(colTime) {
@@ -113,7 +121,7 @@ func (l *layout) findTimes() error {
 	switch {
 	case c == nil:
 		return l.refuse("cannot find the time of each message; add --column time=NAME, or export the messages with their times")
-	case !c.mostly(func(v string) bool { return mayBeTime(v) && !looksLikeSentence(v) || times.Looks(v) }):
+	case !c.mostly(resemblesTime):
 		return l.refuse("column %s does not contain times; add --column time=NAME", display(c.name))
 	case c.outer:
 		l.warn("The messages have no times of their own, so the duration of chats and the response times are unknown.")
@@ -381,7 +389,8 @@ func (l *layout) suits(m meaning, c *column) bool {
 	case colFallback, colPrivate:
 		return !c.outer && c.mostly(isBool)
 	case colHandover:
-		return !outcomeNames.has(c) && c.mostly(isBool) || slices.ContainsFunc(c.values, isHandoverWord)
+		isFlag := !outcomeNames.has(c) && c.mostly(isBool)
+		return isFlag || slices.ContainsFunc(c.values, isHandoverWord)
 	case colPosition:
 		return !c.outer && c.mostly(isNumber)
 	case colKind:

@@ -91,7 +91,10 @@ func (l *layout) bestRoles() (best *roleTable, others []*roleTable) {
 			others = append(others, t)
 		}
 	}
-	if recipient == nil || best != nil && best.outranks(recipient) {
+	if recipient == nil {
+		return best, others
+	}
+	if best != nil && best.outranks(recipient) {
 		return best, others
 	}
 	author := recipient.column

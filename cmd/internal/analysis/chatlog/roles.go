@@ -91,7 +91,8 @@ const (
 // cell returns the role value of a row. If the row names only its recipient, the value stands for the other side.
 func (t *roleTable) cell(row rows.Row) string {
 	value := t.column.cell(row)
-	if t.recipient == nil || value != "" && t.column != t.recipient {
+	namesAuthor := value != "" && t.column != t.recipient
+	if t.recipient == nil || namesAuthor {
 		return value
 	}
 	value = t.recipient.cell(row)

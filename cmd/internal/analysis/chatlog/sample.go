@@ -107,7 +107,8 @@ func (c *column) varies() bool {
 func (v vocabulary) rank(c *column) (rank int, ok bool) {
 	for i, key := range c.keys {
 		t, found := v[key]
-		if !found || t.whole && i > 0 {
+		matchesOnlyEnd := t.whole && i > 0
+		if !found || matchesOnlyEnd {
 			continue
 		}
 		rank = 2*t.rank + min(i, 1)

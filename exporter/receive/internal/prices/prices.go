@@ -111,7 +111,8 @@ func newModel(fields map[string]jsontext.Value, listCurrency string) (*Model, er
 		}
 	}
 	currency := cmp.Or(currencyOf(fields), listCurrency, event.DefaultCurrency)
-	if hasPrices := m.input != nil || m.output != nil || m.tiers != nil; hasPrices && currency != event.DefaultCurrency {
+	hasPrices := m.input != nil || m.output != nil || m.tiers != nil
+	if hasPrices && currency != event.DefaultCurrency {
 		return nil, fmt.Errorf("currency is %.20s; %w", currency, errCurrency)
 	}
 	m.freeOutput = hasFreeOutput(m, fields)

@@ -84,7 +84,8 @@ const maxLinks = 8
 func (s *Span) addEvent(e spanEvent) {
 	again := func(o spanEvent) bool { return o.name == e.name }
 	// Streamed responses have one event per chunk, and only the first is needed.
-	if len(e.attrs) > 0 || slices.Contains(eventNames, e.name) && !slices.ContainsFunc(s.events, again) {
+	isFirstOfName := func() bool { return slices.Contains(eventNames, e.name) && !slices.ContainsFunc(s.events, again) }
+	if len(e.attrs) > 0 || isFirstOfName() {
 		s.events = append(s.events, e)
 	}
 }

@@ -29,7 +29,8 @@ func unpacking(t *table, read func() (Row, error)) func() (Row, error) {
 	u.message = slices.IndexFunc(t.columns, func(name string) bool { return strings.EqualFold(name, "message") })
 	u.transcript = slices.IndexFunc(t.columns, func(name string) bool { return strings.HasSuffix(strings.ToLower(name), "transcript") })
 	hasAuthor := slices.ContainsFunc(t.columns, func(name string) bool { return nameTraits([]byte(name)).has(speakerKey | answerKey) })
-	if hasAuthor || u.message < 0 && u.transcript < 0 {
+	hasPackedCells := u.message >= 0 || u.transcript >= 0
+	if hasAuthor || !hasPackedCells {
 		return read
 	}
 	for i, name := range t.columns {

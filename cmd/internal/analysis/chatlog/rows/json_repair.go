@@ -28,7 +28,8 @@ func (r *repairer) repair(text []byte) {
 			r.escaped = !r.escaped && c == '\\'
 			continue
 		}
-		r.inComment = r.inComment && c != '\n' || startsComment(c)
+		continuesComment := r.inComment && c != '\n'
+		r.inComment = continuesComment || startsComment(c)
 		if r.inComment {
 			text[i] = ' '
 			continue

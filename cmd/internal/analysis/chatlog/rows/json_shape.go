@@ -102,7 +102,7 @@ func (s *shapes) isList(n int32) bool {
 		}
 		if bytes.ContainsFunc(s.key(member), func(r rune) bool { return unicode.IsDigit(r) || r == '@' || r == '-' }) {
 			ids++
-		} else if s.keyTraits(member) != 0 && s.kind(member) == '[' || s.keyTraits(member).has(detailKey|messagesKey|listKey) {
+		} else if s.isKnownField(member) {
 			return false
 		}
 		members++
@@ -111,6 +111,13 @@ func (s *shapes) isList(n int32) bool {
 		return true
 	}
 	return members > 1 && s.every(n, s.isChat)
+}
+
+// isKnownField reports whether the key of a member names a part of a message or a chat, so that it cannot be an ID.
+func (s *shapes) isKnownField(member int32) bool {
+	key := s.keyTraits(member)
+	isKnownArray := key != 0 && s.kind(member) == '['
+	return isKnownArray || key.has(detailKey|messagesKey|listKey)
 }
 
 // every reports whether the first children of n that are not empty all match.
@@ -261,8 +268,9 @@ func (s *shapes) records(root int32) int32 {
 	case own.has(ownIDKey|chatIDKey) || own.isRow() || own.has(userKey):
 		return -1
 	case c.confidence != notMessages:
-		if s.keyTraits(c.list).has(listKey) || s.some(c.list, func(n int32) bool { return s.traitsOf(n).has(chatIDKey) }) &&
-			!s.hasEnclosingID(root, c.list) {
+		namesChats := s.some(c.list, func(n int32) bool { return s.traitsOf(n).has(chatIDKey) })
+		mayMixChats := namesChats && !s.hasEnclosingID(root, c.list)
+		if s.keyTraits(c.list).has(listKey) || mayMixChats {
 			return c.list
 		}
 		if s.keyTraits(c.list).has(messagesKey) || own.has(timeKey) {

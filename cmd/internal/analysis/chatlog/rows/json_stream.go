@@ -102,7 +102,7 @@ func (s *jsonStream) nextValue() (jsontext.Value, error) {
 			return d.ReadValue()
 		case depth > 0:
 			err = s.readMember(s.path[depth-1])
-		case kind == '[' || kind == '{' && s.wrapped:
+		case kind == '[', kind == '{' && s.wrapped:
 			s.entered = false
 			err = s.enter()
 		default:

@@ -66,7 +66,8 @@ func quotable(cell string) bool {
 	if v.kind != unreadable {
 		return v.stamp.Zone == "" || v.stamp.Zone == "UTC" // Other words can pass as a zone.
 	}
-	return strings.TrimSpace(cell) == "0" || strings.Contains(cell, ":") && strings.Trim(cell, "0123456789-+/.,: TZ") == ""
+	isInvalidTime := strings.Contains(cell, ":") && strings.Trim(cell, "0123456789-+/.,: TZ") == ""
+	return strings.TrimSpace(cell) == "0" || isInvalidTime
 }
 
 // NewColumn returns a Column that reads times without a zone in zone, or in UTC if zone is nil.
@@ -123,7 +124,8 @@ func (c *Column) observeWritten(v *value, cell string) bool {
 		}
 		if _, result := c.resolver.Resolve(s, order); result == timetext.UnknownZone {
 			c.unknownZone.count++
-			if c.zoneName == "" || timetext.Ambiguous(s.Zone) && !timetext.Ambiguous(c.zoneName) {
+			isFirstAmbiguous := timetext.Ambiguous(s.Zone) && !timetext.Ambiguous(c.zoneName)
+			if c.zoneName == "" || isFirstAmbiguous {
 				c.zoneName = strings.Clone(s.Zone)
 			}
 			return false
