@@ -136,7 +136,7 @@ func (a *assembler) assemble(rows []entry) error {
 	inherit(a.messages, func(e *entry) *string { return &e.user }, anonymous)
 	a.placeHandovers()
 	a.applyDelays()
-	a.stats.add(a.messages, a.pairs)
+	a.stats.add(a.messages, a.pairs, anonymous)
 	for i := range a.messages {
 		m := &a.messages[i]
 		a.record = m.appendTo(a.record[:0])

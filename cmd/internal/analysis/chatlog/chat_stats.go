@@ -14,6 +14,7 @@ type chatStats struct {
 	openEndedChats int // those without a human agent in which the user wrote last
 	swappedChats   int // those that end with an answer followed by its question
 	sharedChats    int // those in which several users wrote
+	anonymousChats int // those in which no row names a user
 	botOnlyChats   int
 
 	messages       [roleSkip]int
@@ -32,8 +33,8 @@ type kindStats struct {
 	inDialog int // questions that were answered next, and answers that were the whole reply
 }
 
-// add counts the messages of one chat.
-func (s *chatStats) add(chat []entry, pairs bool) {
+// add counts the messages of one chat. Their user is anonymous if no row names a user.
+func (s *chatStats) add(chat []entry, pairs bool, anonymous string) {
 	before := s.messages
 	for rest := chat; len(rest) > 0; {
 		n := 1
@@ -49,6 +50,9 @@ func (s *chatStats) add(chat []entry, pairs bool) {
 		return
 	}
 	s.chats++
+	if chat[0].user == anonymous {
+		s.anonymousChats++
+	}
 	if slices.ContainsFunc(chat, func(m entry) bool { return m.user != chat[0].user }) {
 		s.sharedChats++
 	}

@@ -24,7 +24,7 @@ var notMessages = "system systemmessage systemprompt event activity note private
 	"feedback rating csat reaction messagereaction reasoning thinking thought thoughts tool function " +
 	"click pageview productview impression navigation scroll typing typingindicator readreceipt deliveryreceipt " +
 	"join joined leave addtocart retrieval websearchcall debugtrace conversationupdate endofconversation " +
-	compounds("tool function", "call calls use result results response output return message calloutput") +
+	compounds("tool function", "call calls callresult use result results response output return message calloutput") +
 	compounds("member user agent visitor participant channel group", "join leave left added removed") +
 	compounds("session chat conversation widget typing", "start started end ended open opened close closed stop reset")
 

@@ -18,6 +18,7 @@ const (
 
 	maxLostShare        = 0.05 // rows that could not be used, of those that may be messages
 	maxSkippedTextShare = 0.75 // rows with text that are skipped for their role or kind, of all rows with text
+	maxAnonymousShare   = 0.9  // chats without a value in a user column that was recognized
 	maxDoubtfulShare    = 0.1  // messages of users without content, or messages of the bot with a tool call
 	maxStrayKindShare   = 0.02 // messages of one unknown kind that takes no part in the dialog
 	minInDialogShare    = 0.25 // messages of an unknown kind that must take part in the dialog
@@ -48,6 +49,7 @@ func checkResult(c *converter, stats *chatStats) error {
 		r.checkTurns()
 		r.checkKinds()
 	}
+	r.checkUsers()
 	r.checkUnusedRows()
 	return nil
 }
@@ -149,6 +151,15 @@ func (r resultCheck) checkKinds() {
 	if r.emptyQuestions > 1 && exceeds(r.emptyQuestions, r.messages[roleUser], maxDoubtfulShare) {
 		r.warn("%d of %d user messages have no text or attachment, and may be other events. If another column has the text, "+
 			"add --column text=NAME. %s", r.emptyQuestions, r.messages[roleUser], skipRemedy)
+	}
+}
+
+// checkUsers warns if the column that was recognized as the user identifies hardly any user.
+func (r resultCheck) checkUsers() {
+	isRecognized := r.filled[colUser] && !r.given[colUser]
+	if isRecognized && r.chats > 1 && exceeds(r.anonymousChats, r.chats, maxAnonymousShare) {
+		r.warn("In %d of %d chats, column %s names no user, so each of these chats counts as a new user. "+
+			"To choose another column or confirm this one, add --column user=NAME.", r.anonymousChats, r.chats, display(r.column(colUser).name))
 	}
 }
 

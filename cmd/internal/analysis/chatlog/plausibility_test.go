@@ -2,6 +2,7 @@ package chatlog
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 	"testing"
 
@@ -63,6 +64,12 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 		{
 			"several users in a chat", chatTable("role,user_id,x", "user,a,1 bot,,1 user,b,2 bot,,2"),
 			"In 1 of 1 chats, several users wrote", "column chat=x",
+		},
+		{"one chat without a user", chatTable("role,email", "user, bot,", "bot,a"), "", ""},
+		{"a user in every tenth chat", chatTable("role,email", append(slices.Repeat([]string{"user, bot,"}, 9), "user,a bot,")...), "", ""},
+		{
+			"hardly any users", chatTable("role,email", append(slices.Repeat([]string{"user, bot,"}, 10), "user,a bot,")...),
+			"In 10 of 11 chats, column email names no user, so each of these chats counts as a new user", "column user=email",
 		},
 		{
 			"events of users in an unknown column", chatTable("role,x", repeat("user,klick user,a bot,a ", 5)),

@@ -74,6 +74,12 @@ var Known = []Export{
 		},
 	},
 	{
+		Name:       "Copilot Studio",
+		HasColumns: []string{"type", "from.role", "valueType"},
+		Messages:   map[string][]string{"type": {"message"}},
+		Roles:      []Roles{{Column: "fromrole", Has: []string{"0", "1"}, Values: map[string]string{"0": "bot", "1": "user"}}},
+	},
+	{
 		Name:       "Flowise",
 		HasColumns: []string{"chatflowid", "chatId"},
 		Columns:    map[string]string{"chat": "chatId"}, // sessionId identifies the memory of the bot
