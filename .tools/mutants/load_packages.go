@@ -80,7 +80,9 @@ func load(lines map[string]map[int]bool) (*goPackages, error) {
 	}
 	ps.importer = importer.ForCompiler(token.NewFileSet(), "gc", func(path string) (io.ReadCloser, error) { return os.Open(exports[path]) })
 	for _, l := range ps.all {
-		if strings.HasPrefix(l.Dir+"/", filepath.Join(ps.root, testHelpers)+"/") {
+		isSharedHelper := strings.HasPrefix(l.Dir+"/", filepath.Join(ps.root, testHelpers)+"/")
+		isLocalHelper := strings.HasSuffix(l.Dir, "test") // named like httptest
+		if isSharedHelper || isLocalHelper {
 			continue
 		}
 		if !slices.ContainsFunc(l.GoFiles, func(name string) bool { return lines[filepath.Join(l.Dir, name)] != nil }) {

@@ -64,6 +64,10 @@ search:
 	}
 	write(testHelpers+"/untested.go", "package testutil\n\nfunc Less(a, b int) bool { return a < b }\n")
 	write(testHelpers+"/golden/untested.go", "package golden\n\nfunc Less(a, b int) bool { return a < b }\n")
+	if err := os.Mkdir(filepath.Join(dir, "shoptest"), 0o755); err != nil {
+		t.Fatal(err)
+	}
+	write("shoptest/untested.go", "package shoptest\n\nfunc Less(a, b int) bool { return a < b }\n")
 	write("new_test.go", `package shop
 
 import (
