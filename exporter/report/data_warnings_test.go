@@ -122,3 +122,21 @@ func TestRollingWindowMustBeRecordedAtTheEndOfASpan(t *testing.T) {
 		assert.Equal(t, want, w.lacks("7d", decemberRange(0, end)), end)
 	}
 }
+
+func TestTitleNamesThePeriodThatWasCounted(t *testing.T) {
+	r := weekReport(&Result{})
+	assert.Equal(t, "14 to 20 December 2026", r.title())
+	r.Period.To = inDecember(18) // as if the data ended early
+	assert.Equal(t, "14 to 17 December 2026", r.title())
+}
+
+func TestKPIThatIsUnknownInAllGroupsGetsOneRowWithoutAGroup(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "bank", "a")
+	l.exchange(logStart, "shop", "b")
+	kpis := l.report(t, readAs(ChatLog{AlwaysAnswered: true}, "bot")).rowsByKPI()
+	require.Len(t, rowsOfKPI(kpis, "Chats"), 2)
+	unknown := rowsOfKPI(kpis, "Containment rate")
+	require.Len(t, unknown, 1)
+	require.Empty(t, unknown[0].Group)
+}

@@ -44,6 +44,14 @@ func TestCardShowsThreeFigures(t *testing.T) {
 	require.Equal(t, []int{3, 2}, []int{len(c.Figures), c.More})
 }
 
+func TestCardLinksToItsModuleUnlessTheModuleIsEmpty(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "shop", "a")
+	b := newPageBuilder(l.report(t, charted), nil)
+	assert.Equal(t, "chats", b.card(b.rowsOf("Containment rate")).Target)
+	assert.Empty(t, b.card(b.rowsOf("CSAT score")).Target)
+}
+
 func TestHighlightNamesTheLargestItem(t *testing.T) {
 	for _, c := range []struct {
 		rows        []Row

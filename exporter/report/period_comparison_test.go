@@ -198,3 +198,13 @@ func TestDefinitionsPageUsesReportNames(t *testing.T) {
 	}
 	require.Empty(t, missing, "add these KPIs to deploy/docs/reference/kpis.md")
 }
+
+// Only a history loses the events of a gap. Other sources count them later.
+func TestSameWeekdayIsNotComparedIfItsEventsAreLost(t *testing.T) {
+	tuesday := PeriodOf(inDecember(15), inDecember(15), time.UTC)
+	coverage := decemberRanges(1, 8.25, 8.75, 30)
+	for resolution, want := range map[time.Duration]timetext.TimeRange{0: decemberRange(8, 9), time.Hour: decemberRange(14, 15)} {
+		p := tuesday.suitedTo(Offer{Coverage: coverage, Resolution: resolution})
+		require.Equal(t, want, p.Previous(p.TimeRange), resolution)
+	}
+}
