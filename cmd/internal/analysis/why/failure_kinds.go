@@ -125,7 +125,7 @@ func Lookup(name string) (*Question, error) {
 				if strings.EqualFold(accepted, strings.TrimSpace(name)) {
 					return &questions[i], nil
 				}
-				if similar == "" && spelling.Similar(name, accepted) {
+				if spelling.Similar(name, accepted) {
 					similar = current
 				}
 			}
