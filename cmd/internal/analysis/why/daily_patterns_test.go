@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // The attribute IDs of the generated traffic.
@@ -197,5 +198,25 @@ func TestSameHoursFollowTheLocalClock(t *testing.T) {
 				require.InEpsilon(t, 3*h.now.All, h.usual.All, 0.25, "there are three other days")
 			}
 		})
+	}
+}
+
+func TestOccurrencesCountHowOftenAPeriodContainsEachTimeOfDay(t *testing.T) {
+	var cases []judgedCase
+	for halfDay := range 10 {
+		cases = append(cases, newCase(origin{}, halfDay*12*60, false))
+	}
+	s := newSample(cases, nil)
+	for name, c := range map[string]struct {
+		first, last, cycle int
+		want               []int16
+	}{
+		"one moment":        {3, 3, day, []int16{0, 1, 0, 1, 0, 1, 0, 1, 0, 1}},
+		"one day":           {3, 5, day, []int16{1, 2, 1, 2, 1, 2, 1, 2, 1, 2}},
+		"the last two days": {5, 9, day, []int16{2, 3, 2, 3, 2, 3, 2, 3, 2, 3}},
+		"a day of the week": {3, 5, week, []int16{0, 0, 0, 1, 1, 1, 0, 0, 0, 0}},
+	} {
+		period := timetext.TimeRange{From: s.timeOf(c.first), To: s.timeOf(c.last)}
+		assert.Equal(t, c.want, s.occurrences(period, c.cycle), name)
 	}
 }
