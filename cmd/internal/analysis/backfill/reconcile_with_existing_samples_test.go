@@ -183,3 +183,15 @@ func TestZerosAreAddedIfASeriesStartsWithItsFirstRise(t *testing.T) {
 		require.Equal(t, c.want, j.zerosEnd, c)
 	}
 }
+
+func TestOnlyGaugesThatAccumulateEventsAreCumulative(t *testing.T) {
+	var gauges []string
+	for d, cumulative := range cumulativeMetrics() {
+		if d.Type != metric.TypeGauge {
+			require.True(t, cumulative, d.Name)
+		} else if cumulative {
+			gauges = append(gauges, d.Name)
+		}
+	}
+	require.ElementsMatch(t, []string{"bot_csat_points", "bot_csat_votes", "bot_feedback_ratings"}, gauges)
+}

@@ -214,3 +214,32 @@ func seriesText(set labels.Labels) string {
 	}
 	return set.Get(model.MetricNameLabel) + "{" + strings.Join(parts, ",") + "}"
 }
+
+// If the formula changed, a repeated run would not recognize the blocks that an earlier release has written.
+func TestBlockIDIsStable(t *testing.T) {
+	b, err := NewBlockWriter(t.TempDir(), []Label{{Name: "job", Value: "bots"}}, true)
+	require.NoError(t, err)
+	require.Equal(t, "01MCC5W961F7ZJ8YKEZX1Z6000", b.blockID(&Segment{First: 1_800_000_000, Step: 60, Steps: 3}, 1_800_000_120_001))
+}
+
+func TestLeftoversOfAnInterruptedRunAreNotPartOfABlock(t *testing.T) {
+	dir := t.TempDir()
+	h := edgeCaseHistory(t, edgeCaseScenario)
+	write := func() (newest string) {
+		b, err := NewBlockWriter(dir, nil, false)
+		require.NoError(t, err)
+		b.Done = func(path string) error {
+			newest = max(newest, path)
+			return nil
+		}
+		require.NoError(t, b.Write(t.Context(), h))
+		return newest
+	}
+	block := write()
+	require.NoError(t, os.WriteFile(filepath.Join(block, "leftover"), nil, 0o600))
+	require.NoError(t, os.Rename(block, block+".tmp-for-creation"))
+
+	require.Equal(t, block, write())
+	require.NoFileExists(t, filepath.Join(block, "leftover"))
+	require.NoDirExists(t, block+".tmp-for-creation")
+}
