@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/dashboards"
 )
 
 // Running generate again deletes obsolete alerts from Grafana and empties the rule files that only
@@ -55,4 +57,17 @@ func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
 	require.Contains(t, deleted, overrideUID)
 	_, err = generate("--check") // another run must change nothing, so the alert stays under deleteRules
 	require.NoError(t, err)
+}
+
+func TestObsoleteRuleFileIsReportedUnlessItIsAlreadyEmpty(t *testing.T) {
+	const name, empty = "prometheus/rules/bot-former.yml", "# Generated from the metric definitions\ngroups: []\n"
+	dir := t.TempDir()
+	path := filepath.Join(dir, name)
+	require.NoError(t, os.MkdirAll(filepath.Dir(path), 0o755))
+	for text, want := range map[string][]string{empty: nil, empty + "# a note\n": {path}, strings.TrimSpace(empty): {path}} {
+		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
+		files := dashboards.Files{}
+		require.Equal(t, want, emptyObsoleteRuleFiles(files, dir), text)
+		require.Equal(t, dashboards.Files{name: []byte(empty)}, files)
+	}
 }

@@ -43,7 +43,7 @@ func TestExistingFileKeepsItsOwnerAndGroup(t *testing.T) {
 
 func TestGroupPermissionsDoNotPassToAnotherGroup(t *testing.T) {
 	enterDirAsRoot(t, 0o777)
-	for before, after := range map[fs.FileMode]fs.FileMode{0o640: 0o600, 0o664: 0o644} {
+	for before, after := range map[fs.FileMode]fs.FileMode{0o640: 0o600, 0o664: 0o644, 0o770: 0o700, 0o775: 0o755, 0o606: 0o606} {
 		require.NoError(t, os.Chown(oldFile(t, "out", before), nobodyID, otherID))
 		require.NoError(t, writeAsNobody(t, "out", writeNew))
 		require.Equal(t, after, infoOf(t, "out").Mode())
