@@ -81,3 +81,9 @@ func TestTextAndJSONHaveTheWarningsAboutAChatLog(t *testing.T) {
 	require.Equal(t, render(t, plain.CSV), render(t, warned.CSV))
 	require.NotContains(t, render(t, withWarnings(nil, "First.").Table), "First.", "event file")
 }
+
+func TestSignalThatSeveralKPIsNeedIsNamedOnce(t *testing.T) {
+	log := &ChatLog{}
+	require.Equal(t, "no column was recognized for handovers or fallbacks", log.reason(anyHandovers, anyFallbacks, anyHandovers))
+	require.Equal(t, " If a column has this data, add --column handover=NAME.", log.advice(anyHandovers, anyHandovers))
+}

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"io"
 	"math"
 	"strings"
@@ -10,6 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 func TestValuesHaveThePrecisionOfTheirUnit(t *testing.T) {
@@ -61,5 +63,17 @@ func TestEveryFormatReturnsWriteErrors(t *testing.T) {
 	require.NoError(t, closed.Close())
 	for i, write := range []func(io.Writer) error{r.CSV, new(Sheet).CSV, r.JSON, r.Table, r.HTML} {
 		assert.ErrorIs(t, write(closed), io.ErrClosedPipe, i)
+	}
+}
+
+// The web server renders a cached report in several formats.
+func TestRenderingLeavesTheReportUnchanged(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "shop", "a", event.Event{Kind: event.MessageBot, Topic: "returns", Segment: "vip"})
+	r := l.report(t, charted)
+	want := fmt.Sprint(r.Rows, r.Tables)
+	for name, write := range map[string]func(io.Writer) error{"CSV": r.CSV, "JSON": r.JSON, "text": r.Table, "HTML": r.HTML} {
+		render(t, write)
+		require.Equal(t, want, fmt.Sprint(r.Rows, r.Tables), name)
 	}
 }

@@ -82,8 +82,8 @@ func TestFirstDayInANewTimeZoneHasOnlyItsOwnUsers(t *testing.T) {
 		}
 		sendMessage(set, at, "shop", at.String())
 	}
-	csv := render(t, reportFromRecorder(t, recorder, cfg, "2026-06-10", "2026-06-10").CSV)
-	require.Contains(t, csv, "Users,Unique users (in period),count,24,")
+	r := reportFromRecorder(t, recorder, cfg, "2026-06-10", "2026-06-10")
+	require.Equal(t, "24,", valueOf(t, r, "Unique users (in period)"), "the users of a day in the old zone are unknown")
 }
 
 func TestReportExplainsARollingWindowThatWasNotRecorded(t *testing.T) {

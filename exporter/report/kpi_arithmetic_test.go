@@ -329,3 +329,17 @@ func TestChangeHasSignOfDifference(t *testing.T) {
 		})
 	}
 }
+
+func TestRatingThatWasChangedInThePeriodCannotPushARateOutOfRange(t *testing.T) {
+	rate := func(message string, rating event.Rating) event.Event {
+		return event.Event{Kind: event.FeedbackGiven, Message: message, Rating: rating}
+	}
+	var l chatLog
+	l.exchange(inDecember(9.99), "shop", "a", rate("m1", event.Negative))
+	l.exchange(inDecember(10.001), "shop", "a", rate("m1", event.Positive), rate("m2", event.Positive))
+	for i := range l {
+		l[i].Chat = "c"
+	}
+	r := l.report(t, func(_ *Events, o *Options) { o.Period = PeriodOf(inDecember(10), inDecember(10), time.UTC) })
+	requireValues(t, r, map[string]string{"Positive feedback rate": "1"})
+}

@@ -33,3 +33,12 @@ func TestServedPageHasTheControlsOfItsSelection(t *testing.T) {
 		assert.False(t, slices.ContainsFunc(v.Presets, func(l link) bool { return l.Current }))
 	}
 }
+
+func TestMenusOfferTheSelectedValueOnce(t *testing.T) {
+	for selected, want := range map[string][]string{"": {"a"}, "a": {"a"}, "b": {"a", "b"}} {
+		c := Controls{Bot: selected, Bots: []string{"a"}, Channel: selected, Channels: []string{"a"}, Now: pageNow}
+		for _, m := range c.view(decemberRange(7, 14)).Menus {
+			assert.Equal(t, want, m.Choices, "%s=%s", m.Name, selected)
+		}
+	}
+}

@@ -168,3 +168,11 @@ func TestShortPeriodsAreComparedWithTheSameWeekdaysIfPossible(t *testing.T) {
 		}
 	}
 }
+
+func TestRollingWindowOfADayIncludesItsFirstHour(t *testing.T) {
+	acts := []act{{at: inDecember(1), user: "a"}, {at: inDecember(10.01), user: "b"}, {at: inDecember(12), user: "c"}}
+	for name, acts := range map[string][]act{"later events": acts, "no later events": acts[:2]} {
+		r := mustMake(t, sourceOfActs(time.UTC, acts, inDecember(13)), Options{Period: PeriodOf(inDecember(10), inDecember(10), time.UTC)})
+		require.Equal(t, "1,0", valueOf(t, r, "Unique users (last 1d)"), name)
+	}
+}

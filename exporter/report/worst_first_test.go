@@ -57,3 +57,15 @@ func TestNoteNamesThreeOutliers(t *testing.T) {
 		assert.Equal(t, "The rate is significantly lower than in the other segments for "+want+".", table.outlierNote())
 	}
 }
+
+func TestRankingNotesSayHowManyRowsAreShown(t *testing.T) {
+	table := Table{Title: "Segments", allRows: 30}
+	const order = "The worst segments come first. Small segments are ranked closer to the average, and tiny segments come last."
+	assert.Equal(t, []string{order}, table.rankingNotes(30))
+	assert.Equal(t, []string{order, "Showing the 10 worst segments out of 30."}, table.rankingNotes(10))
+
+	table.unranked = true
+	const bySize = "The largest segments come first, because their rates are unknown."
+	assert.Equal(t, []string{bySize}, table.rankingNotes(30))
+	assert.Equal(t, []string{bySize, "Showing the 10 largest segments out of 30."}, table.rankingNotes(10))
+}
