@@ -77,3 +77,14 @@ func TestRenderingLeavesTheReportUnchanged(t *testing.T) {
 		require.Equal(t, want, fmt.Sprint(r.Rows, r.Tables), name)
 	}
 }
+
+func TestChangeInPointsMatchesTheValuesAsShown(t *testing.T) {
+	for want, row := range map[string]Row{
+		"0.0% 6.2% +6.2\u202fpp":    {Unit: collectors.UnitRatio, Value: 1.0 / 16},
+		"31.2% 18.8% -12.4\u202fpp": {Unit: collectors.UnitRatio, Previous: 5.0 / 16, Value: 3.0 / 16},
+		"4.00 4.12 +0.12":           {Unit: collectors.UnitScore, Previous: 4, Value: 33.0 / 8},
+		"4.00 4.38 +0.38":           {Unit: collectors.UnitScore, Previous: 4, Value: 35.0 / 8},
+	} {
+		assert.Equal(t, want, FormatValue(row.Unit, row.Previous)+" "+FormatValue(row.Unit, row.Value)+" "+row.change())
+	}
+}

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -41,8 +42,22 @@ func (r *Row) difference() difference {
 	return d
 }
 
+// roundAsShown rounds v to the digits that FormatValue shows.
 func roundAsShown(u collectors.Unit, v float64) float64 {
-	return math.Round(v/precision(u, v)) * precision(u, v)
+	switch u {
+	case collectors.UnitRatio:
+		return roundAsPrinted(100*v, 1) / 100
+	case collectors.UnitScore:
+		return roundAsPrinted(v, 2)
+	default:
+		return math.Round(v/precision(u, v)) * precision(u, v)
+	}
+}
+
+// roundAsPrinted rounds like package fmt, which prints 6.25 as 6.2, whereas math.Round would yield 6.3.
+func roundAsPrinted(v float64, decimals int) float64 {
+	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v, 'f', decimals, 64), 64)
+	return rounded
 }
 
 // change formats the row's difference. It returns "" if the difference is unknown.
