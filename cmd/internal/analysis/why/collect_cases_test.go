@@ -79,3 +79,20 @@ func TestEndedChatsAreFreed(t *testing.T) {
 	require.Len(t, c.factorSets, 1)
 	require.LessOrEqual(t, reflect.TypeFor[judgedCase]().Size(), uintptr(32))
 }
+
+func TestTurnWithoutATopicOrAgentInheritsThemFromItsChat(t *testing.T) {
+	const other, id = 1, 2
+	for name, c := range map[string]struct {
+		turn         chats.Turn
+		topic, agent bool
+	}{
+		"neither":     {chats.Turn{}, true, true},
+		"same":        {chats.Turn{Topic: id, Agent: id}, true, true},
+		"other topic": {chats.Turn{Topic: other}, false, true},
+		"other agent": {chats.Turn{Agent: other}, true, false},
+	} {
+		require.Equal(t, c.topic, appliesToTurn(&c.turn, id, chats.Topic), name)
+		require.Equal(t, c.agent, appliesToTurn(&c.turn, id, chats.Agent), name)
+		require.True(t, appliesToTurn(&c.turn, id, chats.Segment), name)
+	}
+}
