@@ -10,9 +10,6 @@ import (
 	"fmt"
 	"io"
 	"slices"
-	"unicode/utf8"
-
-	"golang.org/x/text/encoding/charmap"
 )
 
 const (
@@ -138,15 +135,6 @@ func tooLargeError(what string, line int) error {
 
 func tooManyColumnsError(line int) error {
 	return fmt.Errorf("line %d: the table has more than %d columns; export only the columns that describe the messages", line, MaxColumns)
-}
-
-// toUTF8 returns text unchanged if it is valid UTF-8, and otherwise decodes it as Windows-1252.
-func toUTF8(text string) string {
-	if utf8.ValidString(text) {
-		return text
-	}
-	decoded, _ := charmap.Windows1252.NewDecoder().String(text) // every byte has a decoding
-	return decoded
 }
 
 // resemblesTime reports whether a cell could be a date, a time of day or a Unix time. It only has to tell values from column names and
