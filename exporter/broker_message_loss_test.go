@@ -7,6 +7,7 @@ import (
 	"math/rand/v2"
 	"runtime"
 	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -15,6 +16,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
@@ -167,6 +169,22 @@ func TestResumeIgnoresDeletedMessages(t *testing.T) {
 	}
 }
 
+func TestMismatchNamesTheNewestDifferentMessageIfTheLastWasDeleted(t *testing.T) {
+	t.Parallel()
+	all := simulatedMessages(20)
+	store := &memoryStore{}
+	r := run(t, testConfig(), newBroker(all), store)
+	r.waitLive(20)
+	require.NoError(t, r.close())
+	withoutLastApplied := slices.Delete(divergedHistory(all, 15, 10), 19, 20)
+
+	r = run(t, testConfig(onMismatch(config.Halt)), newBroker(withoutLastApplied), store)
+
+	r.waitFor("the status has a mismatch", func() bool { return r.Status().Mismatch != nil })
+	want := "message 19 stored at " + time.Unix(0, all[18].Time).UTC().String()
+	require.Equal(t, &stream.Mismatch{Field: "anchor", Want: want, Have: "a different message"}, r.Status().Mismatch)
+}
+
 // If the broker loses more than the last 1,024 messages, the engine relies on stored times to find
 // where to resume. It must refuse to resume if the broker's clock went backwards.
 func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
@@ -182,10 +200,14 @@ func TestResumeFailsIfBrokerClockWentBack(t *testing.T) {
 	}
 	b.replaceHistory(now)
 	r = run(t, testConfig(), b, store)
-	r.waitFor("the status gives the reason", func() bool {
+	var reason string
+	r.waitFor("the status gives the reason", func() (found bool) {
 		_, text := r.Status().Ready()
-		return containsAll(text, "failed to resume", "clock went backwards")
+		_, reason, found = strings.Cut(text, "; failed to resume automatically: ")
+		return found
 	})
+	require.Equal(t, "the NATS server's clock went backwards between messages 1024 and 1977 (message 1977 was stored at "+
+		time.Unix(0, now[1976].Time).UTC().String()+")", reason)
 	r.requireState(oracle(testConfig(), all))
 	require.NoError(t, r.close())
 	require.EqualValues(t, 3000, store.newest().Seq)

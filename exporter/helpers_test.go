@@ -28,6 +28,9 @@ import (
 
 func TestMain(m *testing.M) {
 	debug.SetGCPercent(400) // the tests create hundreds of short-lived engines on a small heap
+
+	// Messages must show times in UTC, whatever the machine's time zone is.
+	time.Local = time.FixedZone("test", 3600)
 	goleak.VerifyTestMain(m)
 }
 
