@@ -53,3 +53,10 @@ func TestMissingFileIsAnError(t *testing.T) {
 	c := Defaults()
 	require.ErrorIs(t, c.LoadFile(filepath.Join(t.TempDir(), "missing.yml")), os.ErrNotExist)
 }
+
+func TestErrorsNameTheLineOfAnUnknownKeyOrAnInvalidValue(t *testing.T) {
+	c := Defaults()
+	err := c.Load(strings.NewReader("chats:\n  windows:\n    - 1d\n  max_open:\n    ten\n"))
+	require.EqualError(t, err, `line 2: unknown setting chats.windows; did you mean users.windows?
+line 5: chats.max_open is "ten"; it must be a whole number such as 100`)
+}
