@@ -171,3 +171,18 @@ func TestRestoreAcceptsArchiveInAnyOrder(t *testing.T) {
 type failingReader struct{}
 
 func (failingReader) Read([]byte) (int, error) { return 0, errors.New("gone") }
+
+func TestRestoreNamesTheProgramThatDecompressesTheFile(t *testing.T) {
+	const compressed = "the file is compressed; decompress it first, for example with "
+	for start, want := range map[string]string{
+		"\x1f\x8b":         compressed + "gunzip",
+		"\x28\xb5\x2f\xfd": compressed + "unzstd",
+		"\xfd7zXZ":         compressed + "unxz",
+		"BZh":              compressed + "bunzip2",
+		"PK\x03\x04":       compressed + "unzip",
+		"no BZh":           "the file is incomplete or is not a backup; copy the backup again, or use another backup",
+	} {
+		_, err := storage.Restore(t.TempDir(), "backup", strings.NewReader(start+" and more"), nil)
+		require.EqualError(t, err, "failed to restore backup: "+want)
+	}
+}
