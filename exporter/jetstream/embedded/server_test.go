@@ -314,3 +314,19 @@ func TestWriteCheckLeavesNothingBehind(t *testing.T) {
 	require.LessOrEqual(t, proctest.OpenFiles(t), before)
 	require.Zero(t, measureSpace(dir).used)
 }
+
+func TestDebugLogHasNoServerDetailsOrPayloads(t *testing.T) {
+	t.Parallel()
+	var log proctest.Output
+	logger := slog.New(slog.NewTextHandler(&log, &slog.HandlerOptions{Level: slog.LevelDebug}))
+	e, err := Start(t.Context(), Config{Address: "127.0.0.1:0", StoreDir: t.TempDir(), NoSync: true, Logger: logger})
+	require.NoError(t, err)
+	defer e.Close()
+	nc := dial(t, e.URL())
+
+	require.NoError(t, nc.Publish("bot.events.x", []byte("secret")))
+	require.NoError(t, nc.Flush())
+
+	require.NotContains(t, log.String(), "secret")
+	require.NotContains(t, log.String(), "Client connection created")
+}

@@ -40,6 +40,7 @@ func TestRatioLeavesOutStreamsThatCannotFillTheStorage(t *testing.T) {
 	}{
 		"no size limit":               {Usage{Used: 85, Limit: 100}, 0.85},
 		"at a limit that fits":        {Usage{Used: 90, Limit: 100, capped: 90, reserved: 90}, 0},
+		"below a limit that fits":     {Usage{Used: 55, Limit: 100, capped: 50, reserved: 90}, 0.1},
 		"spans use the rest":          {Usage{Used: 99, Limit: 100, capped: 90, reserved: 90}, 0.9},
 		"spans leave too little room": {Usage{Used: 85, Limit: 100, capped: 70, reserved: 90}, 0.85},
 		"the limit does not fit":      {Usage{Used: 85, Limit: 100, capped: 85, reserved: 200}, 0.85},
