@@ -49,6 +49,34 @@ func TestTimeoutIsReplacedByTheViolationThatCausedIt(t *testing.T) {
 	}
 }
 
+func TestDeadlineOfTheCallerIsNotBlamedOnAnEarlierViolation(t *testing.T) {
+	t.Parallel()
+	const denied = "$JS.API.CONSUMER.MSG.NEXT.EV.other"
+	nc := client(t, serveDenying(t, denied))
+	create(t, nc)
+	r := newReader(t, nc)
+	require.NoError(t, r.open(t.Context()))
+	require.Error(t, CheckPermission(t.Context(), nc, nats.NewMsg(denied)))
+	expired, cancel := context.WithTimeout(t.Context(), 0)
+	defer cancel()
+
+	_, err := r.source.Next(expired)
+
+	require.Equal(t, context.DeadlineExceeded, err)
+}
+
+func TestRecordedConnectionErrorTakesPrecedenceOverAnEarlierViolation(t *testing.T) {
+	t.Parallel()
+	nc := client(t, serveDenying(t, "denied"))
+	require.Error(t, CheckPermission(t.Context(), nc, nats.NewMsg("denied")))
+	failed := new(LastError)
+	require.ErrorIs(t, notConnectedError(nc, failed), nats.ErrPermissionViolation)
+
+	failed.Set(nats.ErrAuthExpired)
+
+	require.ErrorIs(t, notConnectedError(nc, failed), nats.ErrAuthExpired)
+}
+
 func TestSilentImportedAPISuggestsStreamResponses(t *testing.T) {
 	t.Parallel()
 	s, err := NewSource(client(t, natstest.Start(t)), Options{Stream: streamName, API: API{Prefix: "bots"}})

@@ -111,6 +111,13 @@ func TestServerMetadataIsNotAnEdit(t *testing.T) {
 	require.Equal(t, []Edit{{"metadata", "", `{"owner":"bots"}`}}, check().Edits)
 }
 
+func TestEditsIncludeAddedAndRemovedSettings(t *testing.T) {
+	t.Parallel()
+	before := &jetstream.StreamConfig{Description: "events", MaxMsgs: 1}
+	after := &jetstream.StreamConfig{MaxMsgs: 2, Sealed: true}
+	require.Equal(t, []Edit{{"description", `"events"`, ""}, {"max_msgs", "1", "2"}, {"sealed", "", "true"}}, Edits(before, after))
+}
+
 func TestUnmatchedFilterSubjectIsReported(t *testing.T) {
 	t.Parallel()
 	nc := client(t, natstest.Start(t))

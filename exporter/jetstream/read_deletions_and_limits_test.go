@@ -242,6 +242,9 @@ func TestServerHeadersInStoredMessagesAreHarmless(t *testing.T) {
 		require.NoError(t, err)
 		r.readUntil(uint64(i + 1))
 		require.True(t, r.source.directGetMatches(t.Context(), r.at), "the leader need not be asked")
+		filtered := r.at
+		filtered.Count = 0
+		require.True(t, r.source.directGetMatches(t.Context(), filtered), "the count differs from the sequence number")
 		_, err = r.source.Check(t.Context(), r.at)
 		require.NoError(t, err)
 		require.NoError(t, r.open(t.Context()))

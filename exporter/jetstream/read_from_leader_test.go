@@ -117,3 +117,15 @@ func TestPeekTrustsOnlyStableLeader(t *testing.T) {
 		})
 	}
 }
+
+func TestFailedRequestToTheLeaderIsNotAMissingMessage(t *testing.T) {
+	t.Parallel()
+	s := newSource(t, client(t, natstest.Start(t)))
+	_, err := s.LastOn(t.Context(), subject)
+	require.ErrorIs(t, err, jetstream.ErrStreamNotFound)
+
+	s.nc.Close()
+
+	_, err = s.LastOn(t.Context(), subject)
+	require.ErrorIs(t, err, nats.ErrConnectionClosed)
+}
