@@ -278,3 +278,22 @@ func TestReportExplainsUnrecognizedToolSpansUntilAToolCallIsCounted(t *testing.T
 	s.wait(warningDeadline)
 	require.NotContains(t, s.report(), "tool calls, because")
 }
+
+func TestFailureSettlesAfterItsOwnDelayHoweverLongTheCheckHasPassed(t *testing.T) {
+	s := newSimulation(t)
+	shop := s.service("shop", s.now)
+	isSettledAfter := func(d time.Duration) bool {
+		s.settle(shop, s.now.Add(d))
+		return shop.snapshot().Evidence[tracesummary.NoCalls].Settled
+	}
+	shop.record(tracesummary.NoCalls, false, s.now)
+	require.False(t, isSettledAfter(time.Hour))
+
+	shop.record(tracesummary.NoCalls, true, s.now.Add(time.Hour))
+	shop.record(tracesummary.NoCalls, true, s.now.Add(time.Hour+time.Second))
+	shop.changed = false
+	require.False(t, isSettledAfter(time.Hour+7*time.Second-1))
+	require.False(t, shop.changed)
+	require.True(t, isSettledAfter(time.Hour+7*time.Second))
+	require.True(t, shop.changed)
+}
