@@ -97,6 +97,7 @@ func TestSlipsNeverMakeTokensFree(t *testing.T) {
 		"currency of list":    {list: `"currency": "eur", ` + model(in, out), wantErr: "currency is EUR", warns: true},
 		"number as entry":     {list: `"m": 1e-6, "n": {` + in + `}`, wantErr: ErrNotListed.Error()},
 		"USD":                 {list: `"currency": "EUR", ` + model(in, out, `"currency": "usd"`), want: 3.5},
+		"dollar sign":         {list: `"currency": "$", ` + model(in, out), want: 3.5},
 		"comments":            {list: `"_comment": "ours", "notes": ["a"], "version": 2, "old": null, ` + model(in, out), want: 3.5},
 		"slip and the fix":    {list: model(in, out, `"Output_cost_per_token": 1`, `"output_cost_per_tokens": 1`), want: 3.5},
 		"slip is not used":    {list: model(in, out, `"input_cost_per_audio_tokens": 1e-5`), want: 3.5, warns: true},
