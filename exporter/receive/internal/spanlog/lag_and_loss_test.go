@@ -9,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 func (r *receiver) editSpanStream(change func(*api.StreamConfig)) {
@@ -45,6 +46,17 @@ func TestStandbySeesTheLagOfTheActiveReader(t *testing.T) {
 	reader.markedAt = time.Time{}
 	require.NoError(t, reader.process(t.Context(), messages))
 	require.Equal(t, Status{InUse: true}, standby.measure(), "spans that wait for their turn to complete are not lag")
+}
+
+func TestDeletedStreamHasNoLag(t *testing.T) {
+	r := receiverWithTurn(t)
+	monitor := r.join().monitor
+	require.NoError(t, monitor.measure(t.Context()))
+	require.NoError(t, r.JetStream().DeleteStream(t.Context(), spanStream))
+
+	require.ErrorIs(t, monitor.measure(t.Context()), stream.ErrNoStream)
+
+	require.Equal(t, Status{InUse: true}, r.store.Status())
 }
 
 func TestSpansThatTheStreamDroppedAreReportedOnce(t *testing.T) {

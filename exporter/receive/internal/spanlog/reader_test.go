@@ -181,6 +181,13 @@ func TestDelayedMarkDoesNotReplaceNewerOne(t *testing.T) {
 	require.NoError(t, marks.append(t.Context(), mark{Done: 2}, mark{}))
 
 	require.ErrorIs(t, marks.append(t.Context(), mark{Done: 1}, mark{}), errMarkOutdated)
+
+	newest, err := marks.last(t.Context())
+	require.NoError(t, err)
+	require.NoError(t, marks.append(t.Context(), mark{Done: 3, From: 1}, newest))
+	replacement, err := marks.last(t.Context())
+	require.NoError(t, err)
+	require.Equal(t, mark{Done: 3, From: 1, seq: newest.seq + 1}, replacement)
 }
 
 func TestInvalidMarkCoversExactlyTheMessagesBeforeIt(t *testing.T) {
