@@ -114,3 +114,56 @@ func TestCallThatArrivesAfterItsRecordIsNotCountedAgain(t *testing.T) {
 		require.False(t, send(t, &d, AlreadyStored, testSpan{"a/1", 0, 100, chatCall}).HasOwnEvent(), rotations)
 	}
 }
+
+func TestCallWithoutTokensRepeatsAnOverlappingCallWithTokens(t *testing.T) {
+	withoutTokens := attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "gpt-5"}
+	for name, c := range map[string]struct {
+		first, second attrMap
+		counted       int
+	}{
+		"only input tokens":       {chatCall, withoutTokens, 1},
+		"only output tokens":      {withoutTokens.With("output_tokens", 1), withoutTokens, 1},
+		"a reply without tokens":  {chatCall, withoutTokens.With("gen_ai.completion.0.content", "hi", "finish_reason", "stop"), 1},
+		"model with its provider": {chatCall.With("gen_ai.request.model", "openai/gpt-5"), withoutTokens, 1},
+		"both have tokens":        {chatCall, chatCall.With("output_tokens", 1), 2},
+		"failed attempt":          {chatCall, withoutTokens.With("failed", true), 2},
+		"other model":             {chatCall, withoutTokens.With("gen_ai.request.model", "o3"), 2},
+	} {
+		t.Run(name, func(t *testing.T) {
+			steps := sendAll(t, &Deduplicator{}, testSpan{"a/1", 100, 500, c.first}, testSpan{"b/2", 200, 400, c.second})
+			require.Len(t, filter(steps, nil), c.counted)
+		})
+	}
+}
+
+func TestLateSubagentIsCountedWithoutTheTokensThatItsParentHasReported(t *testing.T) {
+	agent := attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk", "gen_ai.usage.input_tokens": 100}
+	var d Deduplicator
+	require.True(t, send(t, &d, AlreadyStored, testSpan{"a/1", 0, 9, agent}).HasOwnCalls())
+
+	subagent := send(t, &d, AlreadyStored, testSpan{"a/2<1", 1, 8, agent.With("gen_ai.agent.name", "refunds")})
+
+	require.True(t, subagent.HasOwnEvent())
+	require.False(t, subagent.HasOwnCalls())
+}
+
+func TestCallsNestedMoreThan64LevelsDeepStartANewTree(t *testing.T) {
+	var nested []testSpan
+	for i := range 70 {
+		tool := attrMap{"gen_ai.operation.name": "execute_tool", "gen_ai.tool.name": i}
+		nested = append(nested, testSpan{fmt.Sprintf("a/%d<%d", i+1, i), 0, 9, tool})
+	}
+	var roots []int
+	for i, s := range sendAll(t, &Deduplicator{}, nested...) {
+		if s.Parent() == nil {
+			roots = append(roots, i)
+		}
+	}
+	require.Equal(t, []int{0, 64}, roots)
+}
+
+func TestShorterSpansAreCountedEvenIfThereAreMoreOfThem(t *testing.T) {
+	steps := sendAll(t, &Deduplicator{}, testSpan{"a/1", 0, 300, chatCall},
+		testSpan{"b/2", 50, 250, chatCall}, testSpan{"b/3", 1000, 1200, chatCall})
+	require.Equal(t, steps[1:], filter(steps, nil))
+}
