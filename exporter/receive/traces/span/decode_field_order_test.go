@@ -101,3 +101,17 @@ func TestSpansStopWaitingAtTheMemoryLimit(t *testing.T) {
 	require.Error(t, d.Spans(bytes.NewReader(request[:100]), false, func(*Span) error { return nil }))
 	require.EqualValues(t, maxHeldBytes, d.heldBytes.Load(), "a failed request must free its share")
 }
+
+func TestSpansWaitAgainAfterAResourceHasExceededTheMemoryLimit(t *testing.T) {
+	const n = minHeldBytes/heldRecordOverhead + 1
+	var d Decoder
+	d.heldBytes.Store(maxHeldBytes)
+	tooLarge := fieldOf(1, fieldOf(2, bytes.Repeat(fieldOf(2), n)))
+	lateResource := fieldOf(1, fieldOf(2, fieldOf(2)), fieldOf(1, attributeField(1, "service.name", "shop")))
+	var lastBot string
+	require.NoError(t, d.Spans(bytes.NewReader(slices.Concat(tooLarge, lateResource)), false, func(s *Span) error {
+		lastBot = s.ResolveBot(Path{})
+		return nil
+	}))
+	require.Equal(t, "shop", lastBot)
+}

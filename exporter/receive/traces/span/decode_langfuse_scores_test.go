@@ -103,3 +103,16 @@ func TestScoreCommentsAreNotStored(t *testing.T) {
 	require.NotContains(t, string(Pack([]*Span{score.Span})), "secret")
 	require.NotContains(t, string(Pack([]*Span{score.Span})), "good")
 }
+
+// A retry may reach a receiver of another version, which must derive the same ID.
+func TestScoreWithoutAnIDHasAStableID(t *testing.T) {
+	score, err := DecodeScore([]byte(`{"traceId": "t", "observationId": "o", "sessionId": "s", "name": "tone", "value": "formal",
+		"timestamp": "2027-01-15T08:00:00Z"}`), time.Unix(1, 0))
+	require.NoError(t, err)
+	require.Equal(t, "5d52204d8b9f6c900ef6149aefed4f74", score.ID)
+}
+
+func TestScoredIDsAreHashedUnlessTheyAreHexOfTheRightLength(t *testing.T) {
+	require.Equal(t, "0af7651916cd43dd8448eb211c80319c", otlpID("0AF76519-16CD-43DD-8448-EB211C80319C", 16))
+	require.Equal(t, "fb8e20fc2e4c3f24", otlpID("ab", 8))
+}

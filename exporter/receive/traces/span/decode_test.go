@@ -115,3 +115,65 @@ func TestLogRecordHasAStableID(t *testing.T) {
 	}))
 	require.Equal(t, "0af7651916cd43dd8448eb211c80319c/2ebd1d9d48e70816", id)
 }
+
+func TestSpanEventsKeepOnlyKnownAttributes(t *testing.T) {
+	request := spantest.Request(shop.With("bot.chats", "true"), chatCall(attrMap{"event": attrMap{"exception.type": "E", "email": "a@b"}}))
+	for isJSON, encoded := range map[bool][]byte{false: request, true: spantest.AsJSON(t, request)} {
+		spans, err := ReadAll(encoded, isJSON)
+		require.NoError(t, err)
+		require.Len(t, spans[0].events[0].attrs, 1)
+		require.Equal(t, "E", spans[0].events[0].attrs.text("exception.type"))
+	}
+}
+
+func TestUnknownProtobufFieldsAreSkippedUnlessTheyAreMalformed(t *testing.T) {
+	const varintTag, fixed64Tag, bytesTag, fixed32Tag = "\xf8\x01", "\xf9\x01", "\xfa\x01", "\xfd\x01" // field 31
+	continued := strings.Repeat("\xff", 9)
+	for field, want := range map[string]error{
+		varintTag + continued + "\x01":     nil,
+		varintTag + continued + "\x02":     errNotProtobuf,
+		varintTag + continued + "\x80\x00": errNotProtobuf,
+		fixed64Tag + continued[:8]:         nil,
+		fixed32Tag + continued[:4]:         nil,
+		bytesTag + "\x02\xff\xff":          nil,
+		bytesTag + "\x7f":                  errNotProtobuf,
+		"\x00\x00":                         errNotProtobuf,
+	} {
+		spans, err := ReadAll(fieldOf(1, fieldOf(2, fieldOf(2, []byte(field), text(nil, 5, "reply")))), false)
+		require.ErrorIs(t, err, want, "%q", field)
+		if want == nil {
+			require.Equal(t, "reply", spans[0].Name(), "%q", field)
+		}
+	}
+}
+
+func TestEmptyJSONListIsAMissingValue(t *testing.T) {
+	fields := `"attributes": [{"key": "gen_ai.response.finish_reasons", "value": {"arrayValue": {"values": []}}}]`
+	spans, err := ReadAll(spantest.JSONRequest("", "sdk", fields), true)
+	require.NoError(t, err)
+	require.False(t, ClassifyAll(spans, Path{})[0].HasFinalAnswer())
+}
+
+func TestReadErrorWithinALongAttributeIsReturned(t *testing.T) {
+	messages := "[" + strings.Repeat(`{"role":"user"},`, maxText/4) + "0]"
+	request := spantest.Request(shop, chatCall(attrMap{"gen_ai.input.messages": messages}))
+	for isJSON, encoded := range map[bool][]byte{false: request, true: spantest.AsJSON(t, request)} {
+		interrupted := io.MultiReader(bytes.NewReader(encoded[:len(encoded)-1000]), iotest.ErrReader(iotest.ErrTimeout))
+		require.ErrorIs(t, Read(interrupted, isJSON, func(*Span) error { return nil }), iotest.ErrTimeout)
+	}
+}
+
+func TestDecodingStopsAtTheFirstErrorOfTheCallback(t *testing.T) {
+	for _, spans := range [][]testSpan{{{ID: "sdk/1"}}, {{ID: "sdk/1"}, {ID: "sdk/2"}}} {
+		request := spantest.Request(shop, spans...)
+		for isJSON, encoded := range map[bool][]byte{false: request, true: spantest.AsJSON(t, request)} {
+			calls := 0
+			err := Read(bytes.NewReader(encoded), isJSON, func(*Span) error {
+				calls++
+				return io.ErrShortWrite
+			})
+			require.ErrorIs(t, err, io.ErrShortWrite)
+			require.Equal(t, 1, calls)
+		}
+	}
+}

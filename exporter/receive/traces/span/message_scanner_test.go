@@ -38,6 +38,7 @@ var messageFormats = map[string]struct {
 	"LangChain":              {`{"messages":[[{"type":"human"},{"type":"ai","tool_calls":[{"name":"a"}]},{"type":"tool","name":"a"}]]}`, messageList{RoleTool, 1, []string{"a"}}},
 	"tools of earlier turns": {
 		`[{"role":"user"},{"role":"assistant","tool_calls":[{"name":"a"}]},{"role":"tool"},{"role":"assistant"},{"role":"user"}]`, messageList{RoleUser, 2, nil}},
+	"names that are no strings":      {`[{"name":null,"type":{"a":1},"role":"user"}]`, messageList{RoleUser, 1, nil}},
 	"text that looks like a message": {`[{"role":"user","content":"{\"role\":\"tool\"}"}]`, messageList{RoleUser, 1, nil}},
 	"truncated":                      {`[{"role":"user"},{"role":"assistant","content":"Hel`, messageList{}},
 	"plain text":                     {`Where is my parcel?`, messageList{}},

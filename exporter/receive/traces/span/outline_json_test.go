@@ -48,6 +48,7 @@ func TestMessageSummaryDoesNotDependOnLength(t *testing.T) {
 		"long system prompt": {`[{"role":"system","content":` + text + `},` + user + fmt.Sprintf(toolUse, "0"), nil, 1},
 		"many messages":      {"[" + strings.Repeat(user, 20_000) + fmt.Sprintf(toolUse, "0"), nil, 20_000},
 		"structured result":  {"[" + user + fmt.Sprintf(toolUse, rows), nil, 1},
+		"indented":           {"[" + strings.Repeat(strings.Repeat(" ", 100)+user, 1000) + fmt.Sprintf(toolUse, "0"), nil, 1000},
 		"request object":     {`{"system":` + text + `,"messages":[` + user + fmt.Sprintf(toolUse, "0") + "}", nil, 1},
 		"after long fields":  {"[" + strings.Repeat(user, 100) + fmt.Sprintf(toolUse, "0"), flattened, 100},
 	} {

@@ -56,7 +56,25 @@ func TestPropertiesOfSpans(t *testing.T) {
 			examples{with(operation, "chat"), with("gen_ai.response.model", "m", "failed", true), with("gen_ai.request.model", "m", "output_tokens", 1)},
 			examples{with(operation, "embeddings"), with(operation, "rerank"), with("gen_ai.request.model", "m"), with("input_tokens", 1)}},
 		"tool execution": {(*Step).IsToolExecution, examples{with(operation, "execute_tool")}, examples{with(operation, "retrieval"), with()}},
-		"convention":     {(*Step).FollowsConvention, examples{with("logfire.span_type", "span"), with("tool.name", "x")}, examples{with()}},
+		"tool by name": {func(s *Step) bool { return s.Kind() == event.ToolCalled },
+			examples{with("name", "search", "tool.name", "search")},
+			examples{with("name", "search", "tool.name", "search", "input_tokens", 1)}},
+		"leaves its process": {func(s *Step) bool { return s.LeavesProcess() },
+			examples{with()},
+			examples{with("server", true), with("consumer", true)}},
+		"outside totals": {(*Step).IsOutsideTotals,
+			examples{
+				with("scope", "@voltagent/core", "agent.state", "completed"), with("scope", "@voltagent/core", "span.type", "llm", "failed", true),
+				with("scope", "@voltagent/core", "span.type", "llm", "llm.operation", "generateTitle"),
+			},
+			examples{with("agent.state", "completed"), with("scope", "@voltagent/core", "span.type", "tool", "failed", true)}},
+		"canceled": {(*Step).WasCanceled,
+			examples{with("error.type", "AbortError"), with("error.type", "AbortError", "exception", "AbortError")},
+			examples{with("error.type", "AbortError", "exception", "TimeoutError"), with("error.type", "E", "exception", "AbortError")}},
+		"timed out": {func(s *Step) bool { return s.cause == timedOut },
+			examples{with("error.type", "E", "event", attrMap{"exception.type": "E", "exception.message": "timed out"})},
+			examples{with("error.type", "E", "event", attrMap{"exception.type": "Caught", "exception.message": "timed out"})}},
+		"convention": {(*Step).FollowsConvention, examples{with("logfire.span_type", "span"), with("tool.name", "x")}, examples{with()}},
 		"framework": {(*Step).IsFromFramework,
 			examples{with("openinference.span.kind", "CHAIN"), with("tool.name", "x")},
 			examples{with("logfire.span_type", "span"), with("span.type", "web")}},
@@ -284,4 +302,101 @@ func TestNestedCacheAndReasoningTokensArePartOfTheCounts(t *testing.T) {
 		`"output_tokens_details":{"reasoning_tokens":3}}`
 	s := classified(t, chatCall(attrMap{"langfuse.observation.usage_details": usage}))
 	require.Equal(t, event.Tokens{Input: 90, Output: 20, CacheRead: 7, CacheWrite: 5, Reasoning: 3}, UsageOf(s))
+}
+
+func TestOutcomesAreReconciledWithSpansThatEndWithinASecond(t *testing.T) {
+	unexplained := attrMap{"failed": true}
+	aborted := attrMap{"error": "AbortError"}
+	timeout := attrMap{"error": "TimeoutError"}
+	stopped := outcome{controlFlow: true, cause: canceled}
+	for name, c := range map[string]struct {
+		outer, inner attrMap
+		changed      int
+		want         outcome
+	}{
+		"canceled by a timeout":       {timeout, aborted, 1, outcome{errorName: "TimeoutError", cause: timedOut}},
+		"error inside a cancellation": {aborted, unexplained, 1, stopped},
+		"error around a cancellation": {unexplained, aborted, 0, stopped},
+	} {
+		t.Run(name, func(t *testing.T) {
+			reconciled := func(outerEnd uint64) outcome {
+				steps := []*Step{classified(t, testSpan{"sdk/1", 0, outerEnd, c.outer}), classified(t, testSpan{"sdk/2<1", 1, 9, c.inner})}
+				ReconcileOutcomes(steps)
+				return steps[c.changed].outcome
+			}
+			require.Equal(t, c.want, reconciled(1009))
+			require.NotEqual(t, c.want, reconciled(1010))
+		})
+	}
+}
+
+func TestNestedSpanThatEndsLastExplainsAnError(t *testing.T) {
+	for end, want := range map[uint64]bool{4: false, 5: false, 6: true} {
+		outer := testSpan{"sdk/1", 0, 9, attrMap{"failed": true}}
+		aborted := testSpan{"sdk/2<1", 1, end, attrMap{"error": "AbortError"}}
+		failed := testSpan{"sdk/3<1", 1, 5, attrMap{"error": "E"}}
+		for _, nested := range [][2]testSpan{{aborted, failed}, {failed, aborted}} {
+			steps := []*Step{classified(t, outer), classified(t, nested[0]), classified(t, nested[1])}
+			ReconcileOutcomes(steps)
+			require.Equal(t, want, steps[0].WasCanceled(), nested)
+		}
+	}
+}
+
+func TestOnlyCallsOfTheSameOperationCanBeDuplicates(t *testing.T) {
+	for operation, want := range map[string]string{
+		"chat": ChatKey, "text_completion": ChatKey, "embeddings": "embeddings", "rerank": "other",
+	} {
+		require.Equal(t, want, classified(t, testSpan{"sdk/1", 0, 9, attrMap{"gen_ai.operation.name": operation}}).DedupKey(), operation)
+	}
+}
+
+func TestTokensThatOnlyTheTotalIncludesAreAdded(t *testing.T) {
+	const cached, reasoning, total = "gen_ai.usage.cache_read_input_tokens", "gen_ai.usage.reasoning_tokens", "gen_ai.usage.total_tokens"
+	counts := attrMap{"input_tokens": 100, "output_tokens": 20}
+	for want, attrs := range map[event.Tokens]attrMap{
+		{Input: 140, Output: 25, CacheRead: 40, Reasoning: 5}: counts.With(cached, 40, reasoning, 5, total, 165),
+		{Input: 140, Output: 20, CacheRead: 40, Reasoning: 5}: counts.With(cached, 40, reasoning, 5, total, 160),
+		{Input: 100, Output: 25, CacheRead: 40, Reasoning: 5}: counts.With(cached, 40, total, 125),
+		{Input: 100, Output: 20, CacheRead: 100}:              counts.With(cached, 100),
+		{Input: 201, Output: 20, CacheRead: 101}:              counts.With(cached, 101),
+		{Input: 100}:                                          {"input_tokens": 100, total: 120},
+	} {
+		require.Equal(t, want, UsageOf(classified(t, chatCall(attrs))), attrs)
+	}
+}
+
+func TestLangfuseUsageHasEachKindOfAudio(t *testing.T) {
+	const usage = `{"input_audio": 5, "output_audio": 3, "input_cached_audio": 2}`
+	s := classified(t, chatCall(attrMap{"langfuse.observation.usage_details": usage}))
+	require.Equal(t, PricingDetails{AudioInput: 7, AudioOutput: 3, AudioCacheRead: 2}, PricingOf(s))
+}
+
+func TestSpecificAttributesTakePrecedenceOverGeneralAttributes(t *testing.T) {
+	named := func(pairs ...any) *Step { return classified(t, testSpan{"sdk/1", 0, 9, attrMap{}.With(pairs...)}) }
+	require.Equal(t, "a", ToolOf(named("gen_ai.tool.name", "a", "traceloop.entity.name", "b")))
+	require.Equal(t, "a", AgentOf(named("gen_ai.agent.name", "a", "traceloop.entity.name", "b")))
+	require.Equal(t, "a", AgentOf(named("traceloop.entity.name", "a", "gen_ai.agent.id", "b")))
+	require.Equal(t, "a", AgentOf(named("scope", "@voltagent/core", "agent.state", "completed", "name", "subagent:a")))
+	require.Equal(t, "a", ModelOf(named("llm.invocation_parameters", `{"model_name": "b", "model": "a"}`)))
+	require.Equal(t, "a", named("langsmith.metadata.thread_id", "a", "langsmith.metadata.conversation_id", "b").Text(Chat))
+}
+
+func TestOnlyKnownAttributesOfEvaluationsAreKept(t *testing.T) {
+	for name, want := range map[string]bool{
+		"evaluation.name": true, "evaluations.0.evaluation.score": true, "annotation.label": true,
+		"evaluation.explanation": false, "annotation.last_annotation": false, "operation.name": false,
+	} {
+		require.Equal(t, want, isEvaluationAttribute(name), name)
+	}
+}
+
+func TestNamesAreNormalizedAndTruncatedBetweenCharacters(t *testing.T) {
+	rest := strings.Repeat("a", event.MaxName-1)
+	require.Equal(t, "m", TruncateName(" m "))
+	require.Equal(t, "m", TruncateModel(" m "))
+	require.Equal(t, rest+"b", TruncateName(rest+"bc"))
+	require.Equal(t, "c"+rest, TruncateModel("bc"+rest))
+	require.Equal(t, rest, TruncateName(rest+"é"))
+	require.Equal(t, rest, TruncateModel("é"+rest))
 }
