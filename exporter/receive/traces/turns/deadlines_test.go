@@ -41,6 +41,13 @@ func TestHowLongSpansAnswersAndVotesWait(t *testing.T) {
 	}, got)
 }
 
+func TestRunningTurnKeepsItsLongWaitAfterOtherSpans(t *testing.T) {
+	a := NewAssembler()
+	a.Add(decode(testSpan{"sdk/2<1", 0, 9, spantest.Merged(inChat, llmCall)}, testSpan{"sdk/3<1", 10, 19, toolCall}), span.Path{}, 0)
+	at, _ := a.NextDeadline()
+	require.Equal(t, MaxParentWait, time.Duration(at))
+}
+
 func TestTurnsAreShiftedOnlyOutsideTheAcceptedTimes(t *testing.T) {
 	start := time.Unix(int64(spantest.StartSecond), 0)
 	for _, c := range []struct {

@@ -76,6 +76,18 @@ func TestCallOutsideATurnInheritsThePurposeOfItsParent(t *testing.T) {
 	}
 }
 
+func TestLateCallInARequestServesAUser(t *testing.T) {
+	a := NewAssembler()
+	complete(a, testSpan{"app/1", 0, 9, post})
+	require.Equal(t, ServesUser, complete(a, testSpan{"sdk/2<1", 1, 8, llmCall}).Steps[0].Purpose())
+}
+
+func TestSpansInATurnHaveNoPurpose(t *testing.T) {
+	done := complete(NewAssembler(), testSpan{"app/1", 0, 9, spantest.Merged(inChat, post)}, testSpan{"sdk/2<1", 1, 8, llmCall})
+	require.Equal(t, UnknownPurpose, done.Steps[0].Purpose())
+	require.Equal(t, UnknownPurpose, done.Steps[1].Purpose())
+}
+
 func TestOnlyTheFirstCallAfterItsTurnIsLate(t *testing.T) {
 	a := NewAssembler()
 	complete(a, testSpan{"app/1", 0, 9, inChat})
@@ -106,4 +118,12 @@ func TestWaitsListRelevantSpansAfterFourSeconds(t *testing.T) {
 			require.Equal(t, c.want, a.Waits(5e9)["shop"])
 		})
 	}
+}
+
+func TestSpanWhoseCallsWereCountedIsNoRelevantWait(t *testing.T) {
+	a := NewAssembler()
+	complete(a, testSpan{"sdk/3<2", 1, 8, llmCall.With("remote", true)})
+	a.Add(decode(testSpan{"app/2<1", 0, 9, nil}), span.Path{}, a.now)
+	require.Equal(t, 1, a.Waiting())
+	require.Empty(t, a.Waits(a.now+int64(time.Minute)))
 }
