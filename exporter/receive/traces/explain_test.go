@@ -2,6 +2,7 @@ package traces
 
 import (
 	"encoding/binary"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
@@ -9,6 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/internal/spantest"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 )
 
 func TestEveryReasonForNoEventIsExplained(t *testing.T) {
@@ -87,14 +89,15 @@ func TestTracesSavedByViewersAreConvertedOrExplained(t *testing.T) {
 func TestSavedFilesMayMixSignalsAndErrorsNameTheLine(t *testing.T) {
 	const spans, metrics = `{"resourceSpans": [{"scopeSpans": [{"spans": [{"name": "n"}]}]}]}` + "\n", `{"resourceMetrics": []}` + "\n"
 	for name, c := range map[string]struct{ saved, wantErr string }{
-		"metrics first":               {metrics + spans, ""},
-		"metrics and logs last":       {spans + metrics + `{"resource_logs": []}`, ""},
-		"array":                       {"[" + metrics + "," + spans + "]", ""},
-		"only metrics":                {metrics, "the file contains no traces"},
-		"cut off":                     {spans + spans[:25], "line 2 is cut off"},
-		"cut off before a line break": {metrics + spans + spans[:25] + "\n", "line 3 is cut off"},
-		"cut off in the middle":       {spans + spans[:25] + "\n" + spans, "line 2 is not valid JSON"},
-		"not OTLP":                    {metrics + "\n" + `{"resourceSpans": 1}`, "line 3 has invalid OTLP traces"},
+		"metrics first":                 {metrics + spans, ""},
+		"metrics and logs last":         {spans + metrics + `{"resource_logs": []}`, ""},
+		"array":                         {"[" + metrics + "," + spans + "]", ""},
+		"only metrics":                  {metrics, "the file contains no traces"},
+		"cut off":                       {spans + spans[:25], "line 2 is cut off"},
+		"cut off before a line break":   {metrics + spans + spans[:25] + "\n", "line 3 is cut off"},
+		"cut off in the middle":         {spans + spans[:25] + "\n" + spans, "line 2 is not valid JSON"},
+		"not OTLP after several traces": {strings.Repeat(spans, 3) + `{"resourceSpans": 1}`, "line 4 has invalid OTLP traces"},
+		"not OTLP":                      {metrics + "\n" + `{"resourceSpans": 1}`, "line 3 has invalid OTLP traces"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			require.True(t, span.IsTraces([]byte(c.saved)))
@@ -158,4 +161,18 @@ func TestRequestWithOnlyASessionIDGetsItsOwnReason(t *testing.T) {
 	var reason string
 	require.NoError(t, Explain(request, event.Config{}, func(e Explanation) { reason = e.Reason }))
 	require.Equal(t, "not a turn, because the span has session.id but no LLM call; if it handles a user message, set gen_ai.conversation.id", reason)
+}
+
+// waitObserver records which spans wait for their parents.
+type waitObserver struct{ waits map[string]turns.Wait }
+
+func (*waitObserver) Received([]*span.Span, span.Path, bool) {}
+func (*waitObserver) Translated(*Outcome)                    {}
+func (o *waitObserver) Waiting(waits map[string]turns.Wait)  { o.waits = waits }
+
+func TestExplainReportsSpansWhoseParentIsNotInTheFile(t *testing.T) {
+	saved := spantest.Request(shop.With("bot.chats", "true"), testSpan{"openai/2<1", 10, 90, chats})
+	var observer waitObserver
+	require.NoError(t, Explainer{Observer: &observer}.Explain(saved, func(Explanation) {}))
+	require.Equal(t, map[string]turns.Wait{"shop": {Traces: 1, Longest: turns.ParentTimeout}}, observer.waits)
 }

@@ -13,7 +13,8 @@ func TestSpanNamedAfterItsToolIsAToolCall(t *testing.T) {
 	for name, want := range map[string]int{
 		"search": 1, "Tool: search": 1, "tools/call search": 1, "acme.tool.search": 1, "search.run": 1, "Running tool 'search'": 1,
 		"acme.hook": 0, "acme.tool.execution": 0, "approve search": 0, "hook.search": 0, "search result": 0, "Tool: research": 0,
-		"Tool: search for Ann": 0,
+		"Tool: search for Ann": 0, "toolcall function mcp search": 1, "use search": 1, "calling search": 1,
+		"execute executing execution search": 1, "invoke invocation search": 1,
 	} {
 		t.Run(name, func(t *testing.T) {
 			var r pipeline

@@ -101,6 +101,12 @@ func TestScoresFindTheirTurns(t *testing.T) {
 			counted(s)
 			s.score(up)
 		}, []string{"shop positive 1/1"}},
+		"the turn's bot also decides the scale": {func(s *scoreScenario) {
+			counted(s)
+			s.score(`"traceId": "T1", "name": "user-feedback", "value": 4`)
+			s.path.Bot = "other"
+			s.score(up)
+		}, []string{"shop CSAT in c", "shop CSAT in c"}},
 		"retry": {func(s *scoreScenario) {
 			counted(s)
 			for range 2 {

@@ -262,3 +262,27 @@ func TestBotChannelAndEnvironmentPrecedence(t *testing.T) {
 		}
 	}
 }
+
+func TestCallHasADurationIfItsTimesArePlausible(t *testing.T) {
+	for name, c := range map[string]struct {
+		from, to uint64
+		want     any
+	}{
+		"instant":        {5, 5, 0.0},
+		"longest":        {0, 1000 * event.MaxSeconds, float64(event.MaxSeconds)},
+		"too long":       {0, 1000*event.MaxSeconds + 1, nil},
+		"ends too early": {6, 5, nil},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var r pipeline
+			r.send(shop, testSpan{"s/1", c.from, c.to, chats})
+			require.Equal(t, c.want, spantest.LastEvent(t, r.payloads).Data["duration"])
+		})
+	}
+}
+
+func TestLongAgentNameOfACallKeepsItsBeginning(t *testing.T) {
+	name := strings.Repeat("a", event.MaxName)
+	data := eventOf(t, chats.With("gen_ai.agent.name", name+"b", "gen_ai.agent.id", "id")).Data
+	require.Equal(t, map[string]any{"id": "id", "name": name}, data["agent"])
+}
