@@ -18,7 +18,9 @@ import (
 
 func TestMissingCostIsAddedFromPriceList(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "prices.json")
-	require.NoError(t, os.WriteFile(path, []byte(`{"gpt-5": {"input_cost_per_token": 1e-6, "output_cost_per_token": 0.00001}, "free": {"input_cost_per_token": 0}}`), 0o600))
+	require.NoError(t, os.WriteFile(path, []byte(`{"gpt-5": {"input_cost_per_token": 1e-6, "output_cost_per_token": 0.00001},
+		"free": {"input_cost_per_token": 0},
+		"azure/gpt-5": {"input_cost_per_token": 2e-6, "output_cost_per_token": 0.00002}}`), 0o600))
 	r := newReceiver(t, Config{Prices: path})
 	const data = `{"bot":"shop","channel":"web","provider":"openai","model":"MODEL","input_tokens":1000,"output_tokens":50 }`
 	call := func(id, data string) string {
@@ -26,6 +28,7 @@ func TestMissingCostIsAddedFromPriceList(t *testing.T) {
 	}
 	dataFor := func(model string) string { return strings.Replace(data, "MODEL", model, 1) }
 	inBase64 := base64.StdEncoding.EncodeToString([]byte(dataFor("gpt-5")))
+	onAzure := strings.Replace(dataFor("gpt-5"), "openai", "Azure OpenAI", 1)
 	var want []string
 	for _, c := range []struct {
 		name, body string
@@ -34,6 +37,7 @@ func TestMissingCostIsAddedFromPriceList(t *testing.T) {
 	}{
 		{"structured", call("1", dataFor("gpt-5")), nil, call("1", strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1))},
 		{"binary", dataFor("gpt-5"), []string{"Ce-Specversion", "1.0", "Ce-Id", "b", "Ce-Source", "/b", "Ce-Type", "bot.llm.called"}, strings.Replace(dataFor("gpt-5"), "{", `{"cost":0.0015,`, 1)},
+		{"provider with its own price", call("12", onAzure), nil, call("12", strings.Replace(onAzure, "{", `{"cost":0.003,`, 1))},
 		{"free", call("3", dataFor("free")), nil, call("3", strings.Replace(dataFor("free"), "{", `{"cost":0,`, 1))},
 		{"null", call("4", strings.Replace(dataFor("gpt-5"), " }", `,"cost": null}`, 1)), nil, call("4", strings.Replace(dataFor("gpt-5"), " }", `,"cost": 0.0015}`, 1))},
 		{"given", call("5", strings.Replace(dataFor("gpt-5"), " }", `,"cost": 0}`, 1)), nil, ""},

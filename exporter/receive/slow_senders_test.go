@@ -9,6 +9,7 @@ import (
 	"net"
 	"net/http"
 	"net/http/httptest"
+	"os"
 	"strings"
 	"sync"
 	"testing"
@@ -122,5 +123,16 @@ func TestBodyReadTimeouts(t *testing.T) {
 				time.Sleep(time.Minute) // let all goroutines exit
 			})
 		})
+	}
+}
+
+func TestCanceledRequestTimesOutUnlessItsBodyIsComplete(t *testing.T) {
+	for body, want := range map[string]error{"": io.EOF, "unread": os.ErrDeadlineExceeded} {
+		ctx, cancel := context.WithCancel(t.Context())
+		reader := deadlineReader{Reader: strings.NewReader(body), ctx: ctx, deadlines: http.NewResponseController(httptest.NewRecorder())}
+		_, _ = reader.Read(make([]byte, 1))
+		cancel()
+		_, err := reader.Read(make([]byte, 1))
+		require.Equal(t, want, err)
 	}
 }

@@ -8,6 +8,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/receive/diagnostics"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/receivetest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -48,6 +50,21 @@ func TestSpanWarningsNameTheProblemAndItsRunbook(t *testing.T) {
 
 func TestStatusPageOmitsUnusedSpanStream(t *testing.T) {
 	require.Equal(t, "No warnings.\n", newReceiver(t, Config{}).do(http.MethodGet, "/-/status", "").Body.String())
+}
+
+func TestStatusPageSaysNoWarningsOnlyIfNoServiceHasAny(t *testing.T) {
+	r := newReceiver(t, Config{})
+	now := time.Unix(1_800_000_000, 0)
+	tracker := diagnostics.New(nil, func() time.Time { return now })
+	r.Handler.(*Receiver).server.diagnostics = tracker
+	withoutChats := strings.Replace(receivetest.TurnTrace("shop"), "bot.chats", "other", 1)
+	require.Equal(t, http.StatusOK, r.post("/v1/traces", withoutChats, "Content-Type", "application/json").Code)
+	report := func() string { return "\n" + strings.Join(tracker.Reports()[0].Lines(), "\n") + "\n" }
+	require.Equal(t, "No warnings.\n"+report(), r.do(http.MethodGet, "/-/status", "").Body.String())
+
+	now = now.Add(time.Minute)
+
+	require.Equal(t, report(), r.do(http.MethodGet, "/-/status", "").Body.String())
 }
 
 func TestStatusPageReportsUnreadableSpans(t *testing.T) {
