@@ -177,3 +177,9 @@ func TestDecodingStopsAtTheFirstErrorOfTheCallback(t *testing.T) {
 		}
 	}
 }
+
+func TestMisroutedRequestGetsTheHintForItsType(t *testing.T) {
+	require.EqualError(t, Misrouted("specversion"), "wrong endpoint for CloudEvents: POST them to /")
+	require.EqualError(t, Misrouted("resource_logs"), misroutedHints["resourceLogs"])
+	require.NoError(t, Misrouted("schemaUrl"))
+}
