@@ -74,13 +74,15 @@ func TestNameRejectsAmbiguousUnquotedValues(t *testing.T) {
 func TestZoneIgnoresLetterCase(t *testing.T) {
 	unknown := errors.New("unknown")
 	load := func(name string) (*time.Location, error) {
-		if name == "UTC" || name == "Europe/Rome" || name == "America/New_York" || name == "Etc/GMT+1" {
+		switch name {
+		case "UTC", "Europe/Rome", "Europe/Zurich", "America/New_York", "Etc/GMT+1":
 			return time.FixedZone(name, 0), nil
 		}
 		return nil, unknown
 	}
 	for name, want := range map[string]string{
 		"Europe/Rome": "Europe/Rome", " europe/ROME ": "Europe/Rome", "america/new_york": "America/New_York", "utc": "UTC", "Etc/GMT+1": "Etc/GMT+1",
+		"europe/zurich": "Europe/Zurich",
 	} {
 		t.Run(name, func(t *testing.T) {
 			zone, err := Zone(name, load)
