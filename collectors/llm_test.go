@@ -30,6 +30,27 @@ func TestCostIsExact(t *testing.T) {
 	require.Equal(t, float64(want)/1e9, series(s, 1)[`bot_llm_cost_total{bot="b",channel="web",currency="USD",model="m",provider="p"}`])
 }
 
+func TestOnlyCallsWithTokensAndWithoutACostAreUnpriced(t *testing.T) {
+	for fields, want := range map[string]int{
+		`"input_tokens":5`:                   1,
+		`"output_tokens":1`:                  1,
+		`"input_tokens":5,"output_tokens":5`: 1,
+		`"input_tokens":0`:                   0,
+		`"input_tokens":5,"cost":0`:          0,
+		`"input_tokens":5,"cost":0.1`:        0,
+	} {
+		t.Run(fields, func(t *testing.T) {
+			payload := `{"specversion":"1.0","id":"1","source":"s","type":"bot.llm.called",
+				"data":{"bot":"b","channel":"web","provider":"p","model":"m",` + fields + `}}`
+			var e event.Event
+			require.NoError(t, event.NewDecoder(event.Config{}).Decode(nil, []byte(payload), &e))
+			s := New(Defaults())
+			s.Apply(1, &e, nil)
+			require.Equal(t, want, int(sampleReader{s}.Sum(LLMUnpricedCalls)))
+		})
+	}
+}
+
 // The counter must have enough range for years of costs in a currency with large nominal amounts.
 func TestLargeCostsDoNotOverflow(t *testing.T) {
 	s := New(Defaults())
