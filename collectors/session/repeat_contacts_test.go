@@ -145,6 +145,18 @@ func TestOpenChatsOfAnOlderCheckpointAreJudgedOnce(t *testing.T) {
 	require.Equal(t, []string{"B", "C", "D"}, l.chats)
 }
 
+func TestAChatThatReusesAStaleIndexIsNotItsOwnRepeatContact(t *testing.T) {
+	l := newContactLog()
+	l.apply(step{0, event.MessageUser, "A", "ada"})
+	l.apply(step{1, event.ChatEnded, "A", "ada"})
+	p, _ := l.state.users.persons.Put(l.state.hash.hash('u', "shop", "web", "ada"))
+	p.lastChat = lastChatOpen(1) // an older release leaves the index in place when it closes the chat
+	l.restart(t, ContactsSection)
+	l.apply(step{5, event.MessageUser, "B", "ada"})
+	l.closeAll()
+	require.Empty(t, l.outcomes)
+}
+
 func TestErasingAUserClearsTheChatThatBelongsToThem(t *testing.T) {
 	l := newContactLog()
 	l.apply(step{0, event.MessageUser, "A", "ada"})

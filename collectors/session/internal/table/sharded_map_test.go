@@ -2,6 +2,7 @@ package table
 
 import (
 	"maps"
+	"math"
 	"math/rand/v2"
 	"testing"
 
@@ -135,6 +136,24 @@ func TestMapMatchesModel(t *testing.T) {
 			require.Equal(t, copies[i], written(frozen[i]), "freeze %d", i)
 		}
 	})
+}
+
+// The largest keys share the last preferred slot of the last shard, so they fill that shard up to its end.
+func TestMapDeletesEntriesAtTheEndOfAShard(t *testing.T) {
+	key := func(i uint64) Key { return Key{math.MaxUint64, i + 1} }
+	for n := range uint64(10) {
+		var m Map[uint64]
+		for i := range n {
+			v, _ := m.Put(key(i))
+			*v = i
+		}
+		for i := range n {
+			v, _ := m.Get(key(i))
+			require.Equal(t, i, v)
+			require.True(t, m.Delete(key(i)))
+		}
+		require.Zero(t, m.Len())
+	}
 }
 
 // The test checks that a Map with 16-byte values uses at most 48 bytes per entry while it grows. It
