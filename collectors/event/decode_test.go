@@ -185,6 +185,12 @@ func TestEveryTruncationIsRejected(t *testing.T) {
 	}
 }
 
+func TestAnEmptyObjectNeedsItsOwnClosingBrace(t *testing.T) {
+	for payload, want := range map[string]bool{`{}`: true, `{"data":{}}`: true, `{"data":{},"id":"1"}`: true, `{"data":{}`: false} {
+		assert.Equal(t, want, parseFast([]byte(payload), attributeNames, new(rawMessage)), payload)
+	}
+}
+
 func TestNameTableRejectsSimilarNames(t *testing.T) {
 	for _, unknown := range []string{"", "i", "ID", "idd", "specversioN", "botx", "chat.started"} {
 		if got := attributeNames.find(unknown); got != 0 {
