@@ -61,11 +61,23 @@ func TestReadSplitsInputIntoMessages(t *testing.T) {
 		"\uFEFF{}\n\uFEFF{}":         {"1 {}", "2 {}"}, // two concatenated files
 		"{}\x00{\"a\":1}\x00":        {"1 {}", `1 {"a":1}`},
 		"\uFEFF":                     nil,
+		"\uFF21\n{}":                 {"1 \uFF21", "2 {}"}, // starts with the same byte as a byte order mark
 	} {
 		t.Run(fmt.Sprintf("%q", text), func(t *testing.T) {
 			require.Equal(t, want, readMessages(t, text))
 		})
 	}
+}
+
+// A pipe can block after any line, so a message must not wait for the next line.
+func TestReadDeliversEachLineBeforeItReadsOn(t *testing.T) {
+	in := strings.NewReader("{}\n{}\n{}\n")
+	var unread []int
+	require.NoError(t, Read(iotest.OneByteReader(in), func(Message) error {
+		unread = append(unread, in.Len())
+		return nil
+	}))
+	require.Equal(t, []int{6, 3, 0}, unread)
 }
 
 func TestHeadersAreReadFromEveryEnvelopeFormat(t *testing.T) {
