@@ -45,6 +45,7 @@ var csvVariants = map[string]string{
 	"all quoted":           `"` + strings.TrimSuffix(replaced(csvTable, ",", `", "`, "\n", "\"\n\""), `"`),
 	"formulas":             replaced(csvTable, "\na,", "\n=\"a\",", "user", `="user"`),
 	"concatenated":         replaced(csvTable, "\nb,", "\n"+byteOrderMark+csvHeader+"b,"),
+	"quoted second header": replaced(csvTable, "\nb,", "\n"+byteOrderMark+`"chat","time","role","text"`+"\nb,"),
 	"row count":            csvTable + "(3 rows)\n",
 	"total":                csvTable + "Total,,,3\n",
 	"end-of-file mark":     csvTable + "\x1a",
@@ -137,4 +138,33 @@ func TestFewBadRowsAreSkippedAndCounted(t *testing.T) {
 	all := mustRead(t, csvTable+"c,2026-01-05 11:00,user,one, two\n"+csvTable+"c,\"2026-01-05 11:00\" x\nc,2026-01-05 11:00\n(8 rows)\n")
 	require.Equal(t, map[string]int{skipExtraCells: 1, skipBrokenQuotes: 1, skipRepeatedHeader: 1, skipNote: 1}, all.Skipped())
 	require.Equal(t, []int{2, 3, 4, 7, 8, 9, 11}, all.lines)
+}
+
+func TestRefusalNamesTheMoreFrequentDefect(t *testing.T) {
+	const extra, broken = "c,2026-01-05 11:00,user,one, two\n", "c,\"2026-01-05 11:00\" x\n"
+	for text, want := range map[string]string{
+		csvTable + extra + broken + broken:         "line 5: 3 of 6 rows have unbalanced quotes",
+		csvTable + extra + extra + broken + broken: "line 5: 4 of 7 rows have more cells than the header, which has 4",
+		csvRows + csvRows + extra + extra + extra:  "line 7: 3 of 9 rows have more cells than the other rows, which have 4",
+	} {
+		_, err := readAll(strings.NewReader(text))
+		require.EqualError(t, err, want+`; name every column in the header, and put quotes around text that contains ","`)
+	}
+}
+
+func TestRowWithATimeIsNeitherACommentNorATotal(t *testing.T) {
+	all := mustRead(t, csvTable+"#help,2026-01-05 11:00,user,a\nsum,1767603600,user,a\n#help,,user,a\nSum:,12345,,\n", "chat")
+	require.Equal(t, []string{"a", "a", "b", "#help", "sum"}, all.rows)
+	require.Equal(t, map[string]int{skipNote: 2}, all.Skipped())
+}
+
+func TestStrayQuotesSwallowNoRowsWithDayNumbers(t *testing.T) {
+	all := mustRead(t, "time,role,text\n46343.5,user,\"Hi\n46343.6,bot,7\"\n", "text")
+	require.Equal(t, []string{`"Hi`, `7"`}, all.rows)
+}
+
+func TestHeaderIsAboveTheThirdRow(t *testing.T) {
+	all := mustRead(t, csvRows+csvTable)
+	require.False(t, all.HasHeader())
+	require.Equal(t, []int{1, 2, 3, 4, 5, 6, 7}, all.lines)
 }

@@ -32,6 +32,9 @@ func TestEventFilesAreNotTables(t *testing.T) {
 		"no specversion or type": replaced(unversioned, `"type":"bot.chat.started",`, ""),
 		"unknown type":           replaced(unversioned, "bot.chat.started", "started"),
 		"no specversion, broken": replaced(unversioned, `"id":"1"`, `"id":1x`),
+		"two attributes":         expand(`{"id":1,"data":$Q}`),
+		"only attributes":        `{"id":1,"source":"shop","time":"2026-01-05T09:00:00Z"}`,
+		"mostly attributes":      `{"id":1,"seq":1,"time":"2026-01-05 09:00","Data":{},"a":1,"b":1,"c":1}`,
 		"only data":              `{"chat":"c","user":"u","assistant":"shop","channel":"web"}`,
 		"headers":                `{"subject":"s","headers":{"ce-id":"1"},"data":{"role":"user","text":"q"},"time":"2026-01-05T09:00:00Z"}`,
 		"JetStream API":          `{"message":{"subject":"s","seq":1,"data":"` + encoded + `","time":"2026-01-05T09:00:00Z"}}`,
@@ -50,15 +53,20 @@ func TestEventFilesAreNotTables(t *testing.T) {
 
 func TestTablesThatResembleEventsAreTables(t *testing.T) {
 	for name, text := range map[string]string{
-		"header only":        csvHeader,
-		"JSON in cells":      "time,request\n2026-01-05 09:00,\"{\n\"\"type\"\": \"\"a.b\"\"}\"\n",
-		"mentions events":    csvTable + "c,2026-01-05 11:00,user,What is specversion?\n",
-		"Rasa rows":          `{"id":1,"sender_id":"s","type_name":"user","timestamp":1.5,"data":"{}"}`,
-		"type and source":    `{"id":1,"source":"web","type":"user","time":"2026-01-05 09:00","text":"q"}`,
-		"LangChain":          `{"id":1,"session_id":"s","message":{"type":"human","data":{"content":"q"}},"created_at":"2026-01-05 09:00"}`,
-		"dotted type":        `{"id":1,"type":"message.created","role":"user","time":"2026-01-05 09:00","text":"q"}`,
-		"user and assistant": `{"time":"2026-01-05 09:00","user":"q","assistant":"a"}`,
-		"cut off by prefix":  expand(`[{"id":"x","messages":[$Q,{"role":"b`),
+		"header only":         csvHeader,
+		"JSON in cells":       "time,request\n2026-01-05 09:00,\"{\n\"\"type\"\": \"\"a.b\"\"}\"\n",
+		"mentions events":     csvTable + "c,2026-01-05 11:00,user,What is specversion?\n",
+		"Rasa rows":           `{"id":1,"sender_id":"s","type_name":"user","timestamp":1.5,"data":"{}"}`,
+		"type and source":     `{"id":1,"source":"web","type":"user","time":"2026-01-05 09:00","text":"q"}`,
+		"LangChain":           `{"id":1,"session_id":"s","message":{"type":"human","data":{"content":"q"}},"created_at":"2026-01-05 09:00"}`,
+		"dotted type":         `{"id":1,"type":"message.created","role":"user","time":"2026-01-05 09:00","text":"q"}`,
+		"user and assistant":  `{"time":"2026-01-05 09:00","user":"q","assistant":"a"}`,
+		"indented":            expand(" \t$Q\n"),
+		"attributes and text": `{"id":1,"source":"web","time":"2026-01-05 09:00","text":"q"}`,
+		"three attributes":    `{"id":1,"time":"2026-01-05 09:00","data":{},"role":"user"}`,
+		"as many others":      `{"id":1,"seq":1,"time":"2026-01-05 09:00","data":{},"a":1,"b":1,"c":1,"d":1}`,
+		"one attribute":       expand(`{"id":$Q}`),
+		"cut off by prefix":   expand(`[{"id":"x","messages":[$Q,{"role":"b`),
 	} {
 		require.True(t, IsTable([]byte(text)), name)
 	}

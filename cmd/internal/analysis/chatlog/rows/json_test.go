@@ -95,9 +95,17 @@ func TestPlatformExportsYieldTheirMessages(t *testing.T) {
 			"chat.sender_id event parse_data.intent.name", []string{"s¦action¦", "s¦user¦greet"}},
 		"Voiceflow": {`{"transcript":{"id":"t","sessionID":"s","logs":[{"type":"action","data":{"type":"text"},"createdAt":"2026-01-05T09:00:00Z"}]}}`,
 			"chat.sessionID type data.type", []string{"s¦action¦text"}},
-		"turns":                   {`[{"user_id":"u","history":[{"question":"q","answer":"a","timestamp":1}]}]`, "chat.user_id answer", []string{"u¦a"}},
-		"messages without times":  {`[{"created_at":5,"messages":[{"role":"user","content":"q"}]}]`, "chat.created_at role", []string{"5¦user"}},
-		"named participants":      {`[{"user":"u","bot":"b","messages":[$Q]}]`, "chat.user chat.bot role", []string{"u¦b¦user"}},
+		"turns":                        {`[{"user_id":"u","history":[{"question":"q","answer":"a","timestamp":1}]}]`, "chat.user_id answer", []string{"u¦a"}},
+		"messages without times":       {`[{"created_at":5,"messages":[{"role":"user","content":"q"}]}]`, "chat.created_at role", []string{"5¦user"}},
+		"named participants":           {`[{"user":"u","bot":"b","messages":[$Q]}]`, "chat.user chat.bot role", []string{"u¦b¦user"}},
+		"turns without times":          {`[{"created_at":5,"history":[{"question":"q","answer":"a"}]}]`, "chat.created_at answer", []string{"5¦a"}},
+		"a longer list in the details": {`[{"messages":[$Q],"metadata":{"history":[$A,$A]}}]`, "role", []string{"user"}},
+		"a message with its own author": {
+			`[{"messages":[{"role":"user","time":1,"message":{"time":2,"text":"q"},"text":"x"}]}]`, "role time message.text", []string{"user¦1¦q"},
+		},
+		"a user with a long ID": {
+			`[{"id":1,"user_id":"ada.lovelace@example.org","chats":[{"messages":[$Q]}]}]`, "chat.user_id", []string{"ada.lovelace@example.org"},
+		},
 		"Python's NaN":            {`{"role":"user","text":"\"NaN\\","score":NaN,"seen":false}`, "text score seen", []string{`"NaN\¦¦false`}},
 		"arrays of messages":      {`[[$Q,$A],[$Q]]`, "chat.# role", []string{"1¦user", "1¦bot", "2¦user"}},
 		"one keyed chat per line": {"{\"c1\":[$Q]}\n{\"c2\":[$Q]}", "chat.id role", []string{"c1¦user", "c2¦user"}},
@@ -174,4 +182,57 @@ func TestDamagedLineIsSkippedAndCounted(t *testing.T) {
 func TestManyDamagedLinesAreRefused(t *testing.T) {
 	_, err := readAll(strings.NewReader(strings.Repeat(expand("$Q\n$A\n{\"text\":\n"), 3)))
 	require.ErrorContains(t, err, "line 3: invalid JSON in 3 of 9 lines")
+}
+
+func TestDamagedLastLineDoesNotHideTheRefusal(t *testing.T) {
+	_, err := readAll(strings.NewReader(expand("$Q\n$A\n?\n$Q\n$A\n?\n?")))
+	require.EqualError(t, err, "line 3: invalid JSON in 3 of 7 lines; correct the syntax, or export the table again")
+}
+
+func TestMongoDBTypeWrappersAreRemoved(t *testing.T) {
+	for _, key := range strings.Fields("$oid $uuid $date $numberLong $numberInt $numberDouble $numberDecimal") {
+		all := mustRead(t, replaced(`{"role":"user","a":{"KEY":"1"},"b":{"$date":{"KEY":"2"}},"c":{"KEY":"3","x":4},"text":"q"}`, "KEY", key))
+		require.Equal(t, []string{"role", "a", "b", "c." + key, "c.x", "text"}, all.Columns())
+		require.Equal(t, []string{"user¦1¦2¦3¦4¦q"}, all.rows)
+	}
+}
+
+func TestTimesAreRecognizedByTheirValues(t *testing.T) {
+	for value, want := range map[string]bool{
+		"1767603600": true, "1767603600.25": true, "1767603600000": true, `"09:00"`: true, `"2026-01-05T09:00:00.123456789+01:00"`: true,
+		"176760360": false, "17676036000": false, "9767603600": false, `"1767603600"`: false, `"note: 1"`: false,
+	} {
+		require.Equal(t, want, isTimeValue([]byte(value)), value)
+	}
+}
+
+func TestRowsWithUnfamiliarKeysAreFoundInAResponse(t *testing.T) {
+	for name, c := range map[string]struct {
+		text, format string
+		want         []string
+	}{
+		"a list":               {`{"n":1,"data":[{"x":1},{"x":2}]}`, "JSON", []string{"1", "2"}},
+		"a list with an array": {`{"n":1,"data":[[0],{"x":1}]}`, "JSON", []string{"1"}},
+		"after other lists":    {`{"n":1,"ids":[1],"errors":[{"x":0}],"page":{"n":1,"found":[{"x":1}]}}`, "JSON", []string{"1"}},
+		"beside a time":        {`{"time":1,"x":0,"other":[{"x":0}],"data":[{"x":1}]}`, "JSON", []string{"1"}},
+		"lines with times":     {"{\"time\":1,\"x\":1,\"data\":[{\"x\":0}]}\n{\"time\":2,\"x\":2,\"data\":[]}", "JSON lines", []string{"1", "2"}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			all := mustRead(t, c.text, "x")
+			require.Equal(t, c.want, all.rows)
+			require.Equal(t, c.format, all.Format())
+		})
+	}
+}
+
+func TestFamiliarKeysCanBeIDsOfObjectsButNotOfArrays(t *testing.T) {
+	for text, want := range map[string]bool{
+		`{"a1":{},"a2":{},"user":{}}`: true, `{"a1":{},"a2":{},"user":[]}`: false, `{"a1":{},"a2":{},"ann":[]}`: true,
+		`{"a1":{},"a2":{},"metadata":{}}`: false, `{"a1":{},"ann":{}}`: false, `{"a@b":{},"a-b":{},"ann":{}}`: true, `{"a1":{},"a2":1}`: false,
+	} {
+		var s shapes
+		s.reset([]byte(text))
+		require.NoError(t, s.parse())
+		require.Equal(t, want, s.isList(0), text)
+	}
 }

@@ -22,6 +22,8 @@ func TestMessagesInOtherListsAreCounted(t *testing.T) {
 		"other objects in a wrapper": {`{"data":[$Q,$A],"users":[{"role":"admin","time":1,"name":"text"}]}`, 2, 0},
 		"other objects in a chat":    {`[{"id":"x","messages":[$Q,$A],"users":[{"role":"admin","time":1}]}]`, 2, 0},
 		"chats with the same keys":   {`[{"id":"u","chats":[{"role":"x","time":1,"text":"title","messages":[$Q,$A]}]}]`, 2, 0},
+		"no time":                    {`{"data":[{"role":"user","text":"q","x":1}],"more":[{"role":"bot","text":"a","x":1}],"n":2}`, 1, 0},
+		"two times":                  {`{"data":[{"time":1,"date":1,"a":1},{"time":2,"date":2,"a":1}],"more":[{"time":3,"date":3,"a":1}],"n":2}`, 2, 1},
 		"too few common keys":        {`{"data":[{"time":1,"a":"x"},{"time":2,"a":"y"}],"more":[{"time":3,"a":"z"}],"n":2}`, 2, 0},
 	} {
 		t.Run(name, func(t *testing.T) {

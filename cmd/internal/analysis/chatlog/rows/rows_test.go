@@ -167,3 +167,35 @@ func BenchmarkNext(b *testing.B) {
 		})
 	}
 }
+
+func TestOnlyRowsThatMayBeMessagesAreALoss(t *testing.T) {
+	for reason, want := range map[string]bool{
+		skipExtraCells: true, skipBrokenQuotes: true, skipNotObject: true, skipInvalidJSON: true, skipNoList: true, SkipUnreadList: true,
+		skipRepeatedHeader: false, skipNote: false, skipEmptyChat: false,
+	} {
+		require.Equal(t, want, IsLoss(reason, 2, 2), reason)
+	}
+	require.True(t, IsLoss(skipEmptyChat, 3, 2))
+}
+
+func TestTimesAreToldFromNamesAndProse(t *testing.T) {
+	for cell, want := range map[string]bool{
+		"9:00": true, "9:00 PM": true, "9:00 CET": false, "January 5, 26, 09:00": true, "January 5, 26, 9:00": false,
+		"900": false, "9 00": false, "x:00": false, "1234": false, "12345": true, "5 Jan 2026": true, "5 June 2026": false,
+		strings.Repeat("1", 64): true, strings.Repeat("1", 65): false,
+	} {
+		require.Equal(t, want, resemblesTime(cell), cell)
+	}
+}
+
+func TestReadingStopsAtTheThousandthBadRow(t *testing.T) {
+	const good = "2026-01-05 09:00,user,a\n"
+	for text, want := range map[string]string{
+		"time,role,text\n" + good + strings.Repeat("2026-01-05 09:00,bot,a,b\n", 1001): "line 3: 1000 of 1001 rows have more cells than " +
+			`the header, which has 3; name every column in the header, and put quotes around text that contains ","`,
+		strings.Repeat(expand("$Q\n$A\n?\n"), 1001): "line 3: invalid JSON in 1000 of 3000 lines; correct the syntax, or export the table again",
+	} {
+		_, err := readAll(strings.NewReader(text))
+		require.EqualError(t, err, want)
+	}
+}
