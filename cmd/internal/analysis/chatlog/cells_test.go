@@ -46,3 +46,16 @@ func TestTheEndOfANameStatesItsUnit(t *testing.T) {
 		assert.Equal(t, want, unitOfName(name), name)
 	}
 }
+
+func TestAResponseTimeLastsAtMostADay(t *testing.T) {
+	for cell, want := range map[string]bool{"0": true, "86400": true, "24:00:00": true, "86400.001": false, "-0.001": false, "0:x:01": false} {
+		_, ok := parseDuration(cell, time.Second)
+		assert.Equal(t, want, ok, cell)
+	}
+}
+
+func TestDotsSeparateThousandsBesideSemicolonsIfMostValuesAreShort(t *testing.T) {
+	for cells, want := range map[string]bool{"1.500": true, "99.500 12.000 100.000": true, "1.500 100.000": false, "100.000": false} {
+		assert.Equal(t, want, dotsGroupThousands(strings.Fields(cells), time.Millisecond, true), cells)
+	}
+}

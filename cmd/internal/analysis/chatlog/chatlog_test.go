@@ -217,6 +217,12 @@ func TestKeysAndRolesAfterTheSampleAreNoticed(t *testing.T) {
 			t.Errorf("the events end with %q, want %q", got[len(got)-len(want):], want)
 		}
 	})
+	t.Run("response time without a unit", func(t *testing.T) {
+		log := readText(t, b.String()+`{"chat_id": 1, "role": "bot", "text": "Hi", "ts": 1750000000, "latency": 5, "elapsed_ms": 7}`)
+		if got, want := columnFor(log, "response_time"), "elapsed_ms"; got != want {
+			t.Errorf("the response time is in the column %q, want %q", got, want)
+		}
+	})
 	t.Run("unknown role", func(t *testing.T) {
 		table := b.String() + `{"chat_id": 1, "role": "coach", "text": "Hi", "ts": 1750000000}`
 		_, err := Read(t.Context(), strings.NewReader(table), Options{})

@@ -176,6 +176,27 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 	golden.File(t, "testdata/warnings.golden", texts.String())
 }
 
+func TestAnUnknownKindMayStrayInOneMessageOfFifty(t *testing.T) {
+	for answers, want := range map[int]string{2: "Column type has an unknown kind in 1 row", 3: ""} {
+		chat := "user,hover " + strings.Repeat("user,text bot,text ", 23) + strings.Repeat("bot,text ", answers)
+		require.Equal(t, want, firstSentences(readText(t, chatTable("role,type", chat)).Summary.Warnings), "%d messages", 47+answers)
+	}
+}
+
+func TestSwappedAnswersCauseAWarningFromOneChatInTen(t *testing.T) {
+	const swapped = "s1,bot,1740823200\ns1,user,1740823200\ns2,bot,1740823200\ns2,user,1740823200\n"
+	for regular, want := range map[int]string{
+		17: "In 2 of 20 chats, the last answer precedes its question at the same timestamp, so the question counts as unanswered",
+		18: "",
+	} {
+		table := "chat,role,time\n" + swapped + "unanswered,user,1740823200\n"
+		for i := range regular {
+			table += fmt.Sprintf("c%d,user,1740823210\nc%[1]d,bot,1740823220\n", i)
+		}
+		require.Equal(t, want, firstSentences(readText(t, table).Summary.Warnings))
+	}
+}
+
 func TestSkippingAValueThatDoesNotOccurCausesAWarning(t *testing.T) {
 	log := readText(t, chatTable("role", "user bot tool"), "role tool=skip", "role clik=skip")
 	require.Equal(t, "No row has the role or kind clik, which --role skips", firstSentences(log.Summary.Warnings))

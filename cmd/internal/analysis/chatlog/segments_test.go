@@ -54,6 +54,14 @@ func TestSegmentColumnIsRecognizedOnlyIfItNamesGroups(t *testing.T) {
 	}
 }
 
+func TestSegmentColumnMayVaryInHalfOfTheChats(t *testing.T) {
+	for chats, want := range map[string]string{"a b|a a": "tenant", "a b a|a a": "tenant", "a b a|a b a|a a": "", "a b|a": ""} {
+		rows := strings.NewReplacer("a", "user,a", "b", "bot,b").Replace(chats)
+		log := readText(t, chatTable("role,tenant", strings.Split(rows, "|")...))
+		require.Equal(t, want, columnFor(log, "segment"), chats)
+	}
+}
+
 func TestSegmentColumnCanBeNamedOrTurnedOff(t *testing.T) {
 	require.Equal(t, "1,1,3,3", segmentsIn(t, tableWithColumn("plan", "1,2,3,4"), "column segment=plan"), "a chat keeps its first segment")
 	require.Equal(t, ",,,", segmentsIn(t, tableWithColumn("tenant", "a,a,b,b"), "column segment="))

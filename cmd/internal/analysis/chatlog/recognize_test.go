@@ -1,0 +1,84 @@
+package chatlog
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+// columnFor returns the name of the column that was used for a meaning, or the empty string.
+func columnFor(log *Log, meaning string) string {
+	for _, c := range log.Summary.Columns {
+		if c.Meaning == meaning {
+			return c.Name
+		}
+	}
+	return ""
+}
+
+func TestTheColumnWithTheBetterNameIsUsed(t *testing.T) {
+	const messages, pairs = "chat,role,time\nc,user,1740823200\nc,bot,1740823201", "chat,time\nc,1740823200\nc,1740823201"
+	with := func(table, name, cells string) string {
+		lines := strings.Split(table, "\n")
+		for i, cell := range strings.Fields(name + " " + cells) {
+			lines[i] += "," + cell
+		}
+		return strings.Join(lines, "\n")
+	}
+	for _, test := range []struct {
+		meaning, table, cells string
+		names                 string // the best name first
+	}{
+		{"chat", "role,time\nuser,1740823200\nbot,1740823201", "a a", "session_id meta.session_id conversation meta.room_id sitzung"},
+		{"user", messages, "a a", "user_id meta.request.user_id sender_id email username kunden_id customer author"},
+		{"time", "chat,role\nc,user\nc,bot", "1740823200 1740823201", "sent_at timestamp time updated_at"},
+		{"role", pairs, "user bot", "role sender type direction x"},
+		{"role", pairs, "true false", "is_user"},
+		{"question", with(pairs, "answer", "a a"), "a a", "question query prompt input request message message_text"},
+		{"answer", with(pairs, "question", "a a"), "a a", "answer response output messages"},
+		{"bot", messages, "a a", "bot_name bot_id"},
+		{"topic", messages, "a a", "topic category"},
+		{"segment", messages, "a a", "segment tenant tenant_id"},
+		{"message_id", messages, "a b", "message_id id"},
+		{"kind", messages, "text text", "part_type type"},
+		{"handover", messages, "open escalated", "handoff status"},
+	} {
+		names := strings.Fields(test.names)
+		for i, name := range names {
+			table := test.table
+			if i+1 < len(names) {
+				table = with(table, names[i+1], test.cells)
+			}
+			log := readText(t, with(table, name, test.cells))
+			assert.Equal(t, name, columnFor(log, test.meaning), test.meaning)
+		}
+	}
+}
+
+func TestAFlagForTheUserBeatsAnUnnamedColumnOfRoles(t *testing.T) {
+	log := readText(t, chatTable("x,is_user", "user,true bot,false"))
+	require.Equal(t, "is_user", columnFor(log, "role"))
+}
+
+func TestOnlyAColumnThatIsNamedLikeAnIDMayIdentifyChats(t *testing.T) {
+	const table = "%s,role,time\n7,user,1740823200\n7,bot,1740823201\n"
+	for _, word := range strings.Fields("id uuid ref reference key no nr number ticket case") {
+		_, err := Read(t.Context(), strings.NewReader(fmt.Sprintf(table, "x_"+word)), Options{})
+		assert.EqualError(t, err, "cannot tell which messages belong to the same chat; add --column chat=NAME or --column user=NAME, "+
+			"or --column chat= to separate the chats by pauses\nThe columns are: x_"+word+", role, time")
+	}
+	require.Equal(t, 2, readText(t, fmt.Sprintf(table, "id_x")).Len())
+}
+
+func TestAnIDMayRepeatAtAnotherTimeInOneRowOfTen(t *testing.T) {
+	for rows, want := range map[int]string{9: "", 10: "id"} {
+		chat := "user,x user,x"
+		for i := range rows - 2 {
+			chat += fmt.Sprintf(" bot,m%d", i)
+		}
+		assert.Equal(t, want, columnFor(readText(t, chatTable("role,id", chat)), "message_id"), "%d rows", rows)
+	}
+}

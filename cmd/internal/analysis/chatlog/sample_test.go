@@ -1,0 +1,18 @@
+package chatlog
+
+import (
+	"strings"
+	"testing"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/rows"
+)
+
+func TestTheSampleEndsAfter5000Rows(t *testing.T) {
+	r, err := rows.NewReader(strings.NewReader("role,time\n" + strings.Repeat("user,1740823200\n", 5002)))
+	require.NoError(t, err)
+	sample, err := readSample(r)
+	require.NoError(t, err)
+	require.Equal(t, 5001, sample[len(sample)-1].Line)
+}
