@@ -51,6 +51,7 @@ func TestExcelCellsAreTextAndRunNoFormula(t *testing.T) {
 		{chatID("=SUM(1)"), "'=SUM(1)"}, {chatID("-1+cmd|x!A0"), "'-1+cmd|x!A0"}, {chatID(`1"&X(1)&"`), `1"&X(1)&"`},
 		{chatID("1,=X(1)"), "1,'=X(1)"}, {"1;＝X(1)", "1;'＝X(1)"},
 		{long[:255], `="` + long[:255] + `"`}, {long[:256], long[:256]},
+		{chatID("@" + strings.Repeat("1", 254)), `="@` + strings.Repeat("1", 254) + `"`},
 		{decimal(2), "2"}, {decimal(0.04), "=40000000/1000000000"},
 	} {
 		t.Run(c.want, func(t *testing.T) { require.Equal(t, c.want, formatExcel(c.cell)) })
