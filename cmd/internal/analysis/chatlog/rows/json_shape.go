@@ -302,7 +302,7 @@ func (s *shapes) wrapped(n int32) int32 {
 	timed := s.traitsOf(n).has(timeKey)
 	for member := range s.children(n) {
 		key := s.keyTraits(member)
-		isResultList := key.has(listKey) && (!timed || s.kind(member) == '[')
+		isResultList := key.has(listKey) && s.kind(member) == '['
 		mayContainList := !timed && !key.has(detailKey)
 		if isResultList || mayContainList {
 			if list := s.wrapped(member); list >= 0 {
