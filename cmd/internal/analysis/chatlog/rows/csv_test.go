@@ -18,40 +18,42 @@ func replaced(text string, pairs ...string) string {
 }
 
 var csvVariants = map[string]string{
-	"plain":                csvTable,
-	"semicolons":           replaced(csvTable, ",", ";"),
-	"tabs":                 replaced(csvTable, ",", "\t"),
-	"vertical bars":        replaced(csvTable, ",", "|"),
-	"declared separator":   "sep=^\r\n" + replaced(csvTable, ",", "^"),
-	"byte-order mark":      byteOrderMark + csvTable,
-	"Windows-1252":         replaced(csvTable, "ü", "\xfc", "ß", "\xdf", "€", "\x80"),
-	"CRLF":                 replaced(csvTable, "\n", "\r\n"),
-	"CR":                   replaced(csvTable, "\n", "\r"),
-	"no final line break":  strings.TrimSpace(csvTable),
-	"title":                "Chat export\n\n" + csvTable,
-	"padded title":         "Chat export,,,\nExported,2026-01-06 08:00,,\nBy,admin,,\n,,,\n" + csvTable,
-	"title with commas":    "Chats, January, all bots\n" + replaced(csvTable, ",", ";"),
-	"title as wide":        "Chats, January, all bots, all channels\n" + csvTable,
-	"dated title as wide":  "Exported,2026-01-06 08:00,by,admin\n" + csvTable,
-	"title with a quote":   "\"Chats of January\n" + csvTable,
-	"title in brackets":    "[export]\n" + csvTable,
-	"comments":             "# one, two, three, four, five\n# 2026-01-06\n" + csvTable + "# end, of, file\n",
-	"commented header":     "# " + csvTable,
-	"empty rows":           "\n" + replaced(csvTable, "\n", "\n\n,,,\n \n"),
-	"trailing separators":  replaced(csvTable, "\n", ",,\n"),
-	"trailing in rows":     csvHeader + replaced(csvRows, "\n", ",\n"),
-	"trailing in header":   replaced(csvHeader, "\n", ",\n") + csvRows,
-	"padded":               replaced(csvTable, ",", " , "),
-	"all quoted":           `"` + strings.TrimSuffix(replaced(csvTable, ",", `", "`, "\n", "\"\n\""), `"`),
-	"formulas":             replaced(csvTable, "\na,", "\n=\"a\",", "user", `="user"`),
-	"concatenated":         replaced(csvTable, "\nb,", "\n"+byteOrderMark+csvHeader+"b,"),
-	"quoted second header": replaced(csvTable, "\nb,", "\n"+byteOrderMark+`"chat","time","role","text"`+"\nb,"),
-	"row count":            csvTable + "(3 rows)\n",
-	"total":                csvTable + "Total,,,3\n",
-	"end-of-file mark":     csvTable + "\x1a",
-	"psql":                 replaced(csvHeader, ",", " | ") + "-----+-----+-----+-----\n" + replaced(csvRows, ",", " | ") + "(3 rows)\n",
-	"Markdown":             "| " + replaced(csvHeader+"---,---,---,---\n"+csvRows, ",", " | ", "\n", " |\n| "),
-	"leading empty column": "," + replaced(csvTable, "\n", "\n,"),
+	"plain":                       csvTable,
+	"semicolons":                  replaced(csvTable, ",", ";"),
+	"tabs":                        replaced(csvTable, ",", "\t"),
+	"vertical bars":               replaced(csvTable, ",", "|"),
+	"declared separator":          "sep=^\r\n" + replaced(csvTable, ",", "^"),
+	"byte-order mark":             byteOrderMark + csvTable,
+	"Windows-1252":                replaced(csvTable, "ü", "\xfc", "ß", "\xdf", "€", "\x80"),
+	"CRLF":                        replaced(csvTable, "\n", "\r\n"),
+	"CR":                          replaced(csvTable, "\n", "\r"),
+	"no final line break":         strings.TrimSpace(csvTable),
+	"title":                       "Chat export\n\n" + csvTable,
+	"padded title":                "Chat export,,,\nExported,2026-01-06 08:00,,\nBy,admin,,\n,,,\n" + csvTable,
+	"title with commas":           "Chats, January, all bots\n" + replaced(csvTable, ",", ";"),
+	"title as wide":               "Chats, January, all bots, all channels\n" + csvTable,
+	"dated title as wide":         "Exported,2026-01-06 08:00,by,admin\n" + csvTable,
+	"title with a quote":          "\"Chats of January\n" + csvTable,
+	"title in brackets":           "[export]\n" + csvTable,
+	"comments":                    "# one, two, three, four, five\n# 2026-01-06\n" + csvTable + "# end, of, file\n",
+	"commented header":            "# " + csvTable,
+	"empty rows":                  "\n" + replaced(csvTable, "\n", "\n\n,,,\n \n"),
+	"trailing separators":         replaced(csvTable, "\n", ",,\n"),
+	"trailing in rows":            csvHeader + replaced(csvRows, "\n", ",\n"),
+	"trailing in header":          replaced(csvHeader, "\n", ",\n") + csvRows,
+	"padded":                      replaced(csvTable, ",", " , "),
+	"all quoted":                  `"` + strings.TrimSuffix(replaced(csvTable, ",", `", "`, "\n", "\"\n\""), `"`),
+	"formulas":                    replaced(csvTable, "\na,", "\n=\"a\",", "user", `="user"`),
+	"concatenated":                replaced(csvTable, "\nb,", "\n"+byteOrderMark+csvHeader+"b,"),
+	"quoted second header":        replaced(csvTable, "\nb,", "\n"+byteOrderMark+`"chat","time","role","text"`+"\nb,"),
+	"time of the export":          csvTable + "2026-01-06 08:00\n",
+	"no line break after a quote": replaced(csvTable, "ok\n", `"ok"`),
+	"row count":                   csvTable + "(3 rows)\n",
+	"total":                       csvTable + "Total,,,3\n",
+	"end-of-file mark":            csvTable + "\x1a",
+	"psql":                        replaced(csvHeader, ",", " | ") + "-----+-----+-----+-----\n" + replaced(csvRows, ",", " | ") + "(3 rows)\n",
+	"Markdown":                    "| " + replaced(csvHeader+"---,---,---,---\n"+csvRows, ",", " | ", "\n", " |\n| "),
+	"leading empty column":        "," + replaced(csvTable, "\n", "\n,"),
 }
 
 func TestCSVVariantsGiveTheSameRows(t *testing.T) {
@@ -119,6 +121,7 @@ func TestTableWithoutHeaderHasNumberedColumns(t *testing.T) {
 		require.True(t, IsTable([]byte(text)))
 		require.False(t, all.HasHeader())
 		require.Equal(t, []string{"1", "2", "3", "4"}, all.Columns())
+		require.Empty(t, all.Skipped())
 		require.Len(t, all.rows, 3)
 	}
 }
@@ -167,4 +170,13 @@ func TestHeaderIsAboveTheThirdRow(t *testing.T) {
 	all := mustRead(t, csvRows+csvTable)
 	require.False(t, all.HasHeader())
 	require.Equal(t, []int{1, 2, 3, 4, 5, 6, 7}, all.lines)
+}
+
+func TestShortRowsMayStartATableWithoutHeader(t *testing.T) {
+	require.Equal(t, []int{2, 3, 4, 5}, mustRead(t, "Exported,2026-01-06 08:00\na,2026-01-05 08:59,user\n"+csvRows).lines)
+}
+
+func TestLinesWithoutTimesStayInTheirQuotedCell(t *testing.T) {
+	all := mustRead(t, "chat,role,text\nc,user,\"a\nb,c,d\"\n", "text")
+	require.Equal(t, []string{"a\nb,c,d"}, all.rows)
 }

@@ -20,6 +20,7 @@ var flatJSON = map[string]string{
 	"two arrays":        "[$Q]\n[$A]",
 	"byte-order marks":  byteOrderMark + "$Q\r\n" + byteOrderMark + "$A\r\n",
 	"comments":          "// it's \"raw\n```json\n$Q # one\n$A\n```\n",
+	"separate comments": "# one\n\n  # two\n$Q\n$A\n",
 	"trailing commas":   "$Q,\n$A,\n",
 	"wrapper":           `{"total":2,"links":{"next":[1]},"data":[$Q,$A],"more":false}`,
 	"wrapper with time": `{"exported_at":"2026-01-06 08:00","data":[$Q,$A]}`,
@@ -95,9 +96,17 @@ func TestPlatformExportsYieldTheirMessages(t *testing.T) {
 			"chat.sender_id event parse_data.intent.name", []string{"s¦action¦", "s¦user¦greet"}},
 		"Voiceflow": {`{"transcript":{"id":"t","sessionID":"s","logs":[{"type":"action","data":{"type":"text"},"createdAt":"2026-01-05T09:00:00Z"}]}}`,
 			"chat.sessionID type data.type", []string{"s¦action¦text"}},
-		"turns":                        {`[{"user_id":"u","history":[{"question":"q","answer":"a","timestamp":1}]}]`, "chat.user_id answer", []string{"u¦a"}},
-		"messages without times":       {`[{"created_at":5,"messages":[{"role":"user","content":"q"}]}]`, "chat.created_at role", []string{"5¦user"}},
-		"named participants":           {`[{"user":"u","bot":"b","messages":[$Q]}]`, "chat.user chat.bot role", []string{"u¦b¦user"}},
+		"turns":                  {`[{"user_id":"u","history":[{"question":"q","answer":"a","timestamp":1}]}]`, "chat.user_id answer", []string{"u¦a"}},
+		"messages without times": {`[{"created_at":5,"messages":[{"role":"user","content":"q"}]}]`, "chat.created_at role", []string{"5¦user"}},
+		"named participants":     {`[{"user":"u","bot":"b","messages":[$Q]}]`, "chat.user chat.bot role", []string{"u¦b¦user"}},
+		"more messages with fewer values": {
+			`[{"log":[{"role":"x","time":1,"text":"q","a":[1,2,3,4,5]}],"messages":[$Q,$A]}]`, "role", []string{"user", "bot"},
+		},
+		"messages under their side": {`[{"messages":[{"user":$Q},{"bot":$A}]}]`, "role", []string{"user", "bot"}},
+		"responses and drafts": {
+			`[{"role":"user","time":1,"text":"q","responses":[$A]},{"role":"bot","time":2,"text":"a","responses":[$A]}]`,
+			"role time", []string{"user¦1", "bot¦1767603601", "bot¦2"},
+		},
 		"turns without times":          {`[{"created_at":5,"history":[{"question":"q","answer":"a"}]}]`, "chat.created_at answer", []string{"5¦a"}},
 		"a longer list in the details": {`[{"messages":[$Q],"metadata":{"history":[$A,$A]}}]`, "role", []string{"user"}},
 		"a message with its own author": {
@@ -235,4 +244,36 @@ func TestFamiliarKeysCanBeIDsOfObjectsButNotOfArrays(t *testing.T) {
 		require.NoError(t, s.parse())
 		require.Equal(t, want, s.isList(0), text)
 	}
+}
+
+func TestMessagesWithChatIDsAreRowsUnlessTheirParentHasAnID(t *testing.T) {
+	const messages = `"messages":[{"chat_id":"c","role":"user","time":1,"text":"q"}]`
+	for text, want := range map[string]bool{
+		`{"n":1,` + messages + `}`:                        false,
+		`{"n":1,"chat":{"n":1,` + messages + `}}`:         false,
+		`{"n":1,"chat":{"id":1,` + messages + `}}`:        true,
+		`{"n":1,"chat":{"thread_id":1,` + messages + `}}`: true,
+	} {
+		require.Equal(t, want, mustRead(t, text).Nested(), text)
+	}
+}
+
+func TestValuesAmongMessagesAreSkippedAndCounted(t *testing.T) {
+	all := mustRead(t, expand(`[{"id":"x","messages":[$Q,7,$A]}]`), "role")
+	require.Equal(t, []string{"user", "bot"}, all.rows)
+	require.Equal(t, map[string]int{skipNotObject: 1}, all.Skipped())
+}
+
+func TestOpeningMessageKeepsItsLineAfterTheOtherMessages(t *testing.T) {
+	all := mustRead(t, expand(`[{"created_at":1,"conversation_parts":[`+"\n$A],\n"+`"source":{"author":"u","body":"q"}}]`))
+	require.Equal(t, []int{3, 2}, all.lines)
+}
+
+func TestJSONWithTooManyKeysIsRefused(t *testing.T) {
+	var keys strings.Builder
+	for i := range MaxColumns - 2 {
+		fmt.Fprintf(&keys, `,"k%d":1`, i)
+	}
+	_, err := readAll(strings.NewReader(`{"role":"user","text":"q"` + keys.String() + "}\n" + `{"role":"bot","more":1}`))
+	require.EqualError(t, err, "line 2: the table has more than 2000 columns; export only the columns that describe the messages")
 }
