@@ -55,7 +55,21 @@ func TestAResponseTimeLastsAtMostADay(t *testing.T) {
 }
 
 func TestDotsSeparateThousandsBesideSemicolonsIfMostValuesAreShort(t *testing.T) {
-	for cells, want := range map[string]bool{"1.500": true, "99.500 12.000 100.000": true, "1.500 100.000": false, "100.000": false} {
+	for cells, want := range map[string]bool{
+		"1.500": true, "1.500.000": true, "99.500 12.000 100.000": true, "1.500 100.000": false, "100.000": false,
+	} {
 		assert.Equal(t, want, dotsGroupThousands(strings.Fields(cells), time.Millisecond, true), cells)
 	}
+}
+
+func TestBlocksWithToolCallsOrReasoningAreNoMessages(t *testing.T) {
+	for name := range strings.FieldsSeq("tool_use tool-call tool_call toolCall tool-result tool-return thinking reasoning " +
+		"functionCall function_call functionResponse function_response") {
+		assert.True(t, isToolTraffic(`[{"type": "`+name+`"}]`), name)
+	}
+}
+
+func TestANameFromAFlagBecomesValidUTF8(t *testing.T) {
+	log := mustRead(t, strings.NewReader(chatTable("role", "user bot")), Options{Bot: "caf\xe9"})
+	assert.Equal(t, "caf\uFFFD", eventsOf(t, log)[0].Bot)
 }

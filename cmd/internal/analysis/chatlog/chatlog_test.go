@@ -133,9 +133,14 @@ func TestUnusableTablesAreRefusedWithoutShowingText(t *testing.T) {
 
 func TestInvalidFlagValuesAreRejected(t *testing.T) {
 	var o Options
-	for i, err := range []error{o.SetColumn("chat"), o.SetColumn("color=x"), o.SetRole("agent"), o.SetRole("agent=unknown")} {
-		if err == nil {
-			t.Errorf("value %d was accepted, want an error", i)
+	for want, err := range map[string]error{
+		`"chat" is not of the form MEANING=NAME, such as chat=session_id`:            o.SetColumn("chat"),
+		`unknown meaning "color"; use one of ` + strings.Join(meaningNames[:], ", "): o.SetColumn("color=x"),
+		`"agent" is not of the form VALUE=ROLE, such as agent=bot`:                   o.SetRole("agent"),
+		`unknown role "unknown"; use user, bot, operator or skip`:                    o.SetRole("agent=unknown"),
+	} {
+		if err == nil || err.Error() != want {
+			t.Errorf("got the error %v, want %s", err, want)
 		}
 	}
 }
@@ -153,6 +158,9 @@ func TestScalesAreDecidedPerColumn(t *testing.T) {
 		{"csat", "1;2", "csat(1/5) csat(2/5)"},
 		{"csat", "0;3;10", "csat(1/11) csat(4/11) csat(11/11)"},
 		{"csat", "3;9", "csat(3/10) csat(9/10)"},
+		{"csat", "[4];[2]", "csat(4/5) csat(2/5)"},
+		{"csat", "good;bad;0", "csat(3/3) csat(1/3)"},
+		{"csat", "1;-1;0", "csat(3/3) csat(1/3)"},
 		{"csat", "3;7", ""},
 		{"csat", "3;80", ""},
 		{"satisfaction", "good;bad;offered", "csat(3/3) csat(1/3)"},
@@ -178,6 +186,7 @@ func TestResponseTimesTakeTheirUnitFromTheNameTheCellOrTheFlag(t *testing.T) {
 		{"response_time_ms", "1.500", "", 1.5},
 		{"response_time_ms", "1.500,0", "", 1.5},
 		{"response_time_ms", "1 500", "", 1.5},
+		{"response_time_in_seconds", "1.500,5", "", 1500.5},
 		{"response_time_ms", "1\u202f500,0", "", 1.5},
 		{"response_time_ms", "1'500", "", 1.5},
 		{"response_time_ms", "500.000", "", 0.5},
@@ -215,6 +224,12 @@ func TestKeysAndRolesAfterTheSampleAreNoticed(t *testing.T) {
 			{"chat_id": "z", "role": "bot", "text": "Eh?", "ts": 1750000001, "fallback": true, "escalated": true, "feedback": {"rating": -1}}`)))
 		if want := "z: user(u)@0 fallback@1 negative@1 handover@1\n"; !strings.HasSuffix(got, want) {
 			t.Errorf("the events end with %q, want %q", got[len(got)-len(want):], want)
+		}
+	})
+	t.Run("another key for the text", func(t *testing.T) {
+		log := readText(t, b.String()+`{"chat_id": 1, "role": "bot", "payload": {"text": "Hi"}, "ts": 1750000000}`)
+		if got, want := log.Len(), maxSampleRows+1; got != want {
+			t.Errorf("got %d events, want %d", got, want)
 		}
 	})
 	t.Run("response time without a unit", func(t *testing.T) {

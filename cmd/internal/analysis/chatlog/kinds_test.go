@@ -94,3 +94,9 @@ func TestEveryKnownExportIsDocumentedAndTested(t *testing.T) {
 		require.True(t, strings.Contains(tested, "\n"+e.Name), "layouts.txtar lacks %s", e.Name)
 	}
 }
+
+func TestOnlySixColumnsOfKindsAreRead(t *testing.T) {
+	const columns = "role,type,kind,subtype,event_type,item_type,row_type,log_type"
+	log := readText(t, chatTable(columns, "user"+strings.Repeat(",text", 7)+" bot"+strings.Repeat(",text", 7)))
+	require.Equal(t, []string{"log_type"}, log.Summary.Unused)
+}

@@ -40,3 +40,10 @@ func TestOnlyAnAnswerUpToASecondBeforeAQuestionIsEarly(t *testing.T) {
 		assert.Equal(t, test.want, isJustBefore(test.first, 5, test.second, 5+int64(test.gap)), "%+v", test)
 	}
 }
+
+func TestAFileHasADirectionDespiteOneExceptionInTen(t *testing.T) {
+	for steps, want := range map[trend]int{{up: 9, down: 1}: 1, {up: 1, down: 9}: -1, {up: 8, down: 1}: 0, {up: 1, down: 8}: 0} {
+		d := &orderDetector{chat: steps}
+		assert.Equal(t, want, d.direction(false), "%+v", steps)
+	}
+}

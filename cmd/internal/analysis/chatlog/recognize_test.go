@@ -82,3 +82,34 @@ func TestAnIDMayRepeatAtAnotherTimeInOneRowOfTen(t *testing.T) {
 		assert.Equal(t, want, columnFor(readText(t, chatTable("role,id", chat)), "message_id"), "%d rows", rows)
 	}
 }
+
+func TestLongListsOfColumnsAreCutOff(t *testing.T) {
+	var names []string
+	for i := range 61 {
+		names = append(names, fmt.Sprint("x", i))
+	}
+	_, err := Read(t.Context(), strings.NewReader(strings.Join(names, ",")+"\n1740823200"+strings.Repeat(",1", 60)), Options{})
+	require.Error(t, err)
+	_, columns, _ := strings.Cut(err.Error(), "\n")
+	require.Equal(t, "The columns are: "+strings.Join(names[:60], ", ")+", and 1 more", columns)
+
+	listed := "Unused columns: " + strings.Join(names[:40], ", ")
+	require.Equal(t, []string{listed}, (&Summary{Unused: names[:40]}).Lines()[1:])
+	require.Equal(t, []string{listed + ", and 21 more (see check --format=json)"}, (&Summary{Unused: names}).Lines()[1:])
+}
+
+func TestARoleColumnWithTooManyOrTooLongValuesIsRefused(t *testing.T) {
+	var many string
+	for i := range 251 {
+		many += fmt.Sprintf("name%d ", i)
+	}
+	for chat, line := range map[string]int{many: 252, strings.Repeat("x", 200) + " " + strings.Repeat("x", 201): 3} {
+		_, err := Read(t.Context(), strings.NewReader(chatTable("role", chat)), parseFlags(t, []string{"column role=role"}))
+		require.EqualError(t, err, fmt.Sprintf("column role has too many or too long values to say who wrote a message (line %d); "+
+			"add --column role=NAME, or --role '*=user' if the values are the names of users\nThe columns are: chat, time, role", line))
+	}
+}
+
+func TestSuggestedFlagsHaveNoControlCharacters(t *testing.T) {
+	require.Equal(t, "'chat=a [2J'", shellWord("chat=a\x1b[2J"))
+}
