@@ -100,3 +100,12 @@ func TestRequestIsMissedOnlyIfItsChatHasEndedOrWaitedLongEnough(t *testing.T) {
 	require.Equal(t, []string{"ended", "waiting"}, missedAt(10*time.Minute))
 	require.False(t, records[3].End.Unanswered, "the latest request can still be accepted")
 }
+
+func TestACallOutsideTheDialogDoesNotInterruptAPause(t *testing.T) {
+	r, records := readStory(t, Options{Quiet: 2 * time.Minute}, `08:00:00 shop web a message.user "user":"ada"
+		08:01:30 shop web a llm.called "provider":"p","model":"m"
+		08:02:00 shop web a message.user "user":"ada"`)
+	state := r.AsOf(records[0], afterEight(0), r.Clock())
+	require.NotNil(t, state)
+	require.Equal(t, "08:00:00", timeOfDay(state.Last))
+}

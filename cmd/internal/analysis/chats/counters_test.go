@@ -55,3 +55,8 @@ func TestCasesListEachReplyCallAndRatingWithItsCorrections(t *testing.T) {
 		assert.Equal(t, want, got, name)
 	}
 }
+
+func TestATallyWithoutItemsHasOneCounter(t *testing.T) {
+	r, _ := New(collectors.Defaults(), Options{})
+	assert.Equal(t, r.Counter(tokens, "").ID, r.Counter(tokens, "USD").ID)
+}

@@ -79,3 +79,15 @@ func TestJSONWithoutChatsIsAnEmptyArray(t *testing.T) {
 	require.NoError(t, err)
 	assert.Equal(t, "[]\n", out.String())
 }
+
+func TestASpanMayBeOpenAtEitherEnd(t *testing.T) {
+	rows := readRows(t, "", `07:00:00 shop web a message.user "user":"ada"
+		08:00:00 shop web b message.user "user":"bob"
+		09:00:00 shop web c message.user "user":"cy"`)
+	eight := scenario.Start.Add(8 * time.Hour)
+	for want, span := range map[int]timetext.TimeRange{1: {To: eight}, 2: {From: eight}} {
+		written, err := rows.Write(io.Discard, Table{Span: span, Zone: time.UTC})
+		require.NoError(t, err)
+		assert.Equal(t, Written{Rows: want}, written)
+	}
+}
