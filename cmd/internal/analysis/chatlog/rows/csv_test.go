@@ -116,7 +116,7 @@ func TestColumnNamesAreUnique(t *testing.T) {
 }
 
 func TestTableWithoutHeaderHasNumberedColumns(t *testing.T) {
-	for _, text := range []string{csvRows, "Chat export\n" + csvRows} {
+	for _, text := range []string{csvRows, "Chat export\n" + csvRows, replaced(csvRows, "2026-01-05 ", "46343.", ":", "")} {
 		all := mustRead(t, text)
 		require.True(t, IsTable([]byte(text)))
 		require.False(t, all.HasHeader())
