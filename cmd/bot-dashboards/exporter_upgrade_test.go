@@ -103,7 +103,8 @@ func testUpgrade(t *testing.T, program, released string) {
 		return list
 	}
 
-	events.storeUntil(now.Add(-10 * time.Minute))
+	lastOldEvent := now.Add(-3 * backfillStep)
+	events.storeUntil(lastOldEvent)
 	const late = "storage: {tsdb: {out_of_order_time_window: 2d}}"
 	data, config := t.TempDir(), []string{late, "global: {scrape_interval: 1s, scrape_timeout: 1s}", "scrape_configs:", "- job_name: bots", "  static_configs:"}
 	old := serve(released)
@@ -192,6 +193,11 @@ func testUpgrade(t *testing.T, program, released string) {
 	upgraded.Until("it shows the new blocks", func() bool {
 		return len(upgraded.results(t, "bot_feedback_ratings", now.Add(-12*time.Hour))) > 0
 	})
+	gap := newCountersProxy(t, was, upgraded)
+	for _, e := range all {
+		backfill(proctest.Program(t), e, "remote-write", gap,
+			"--from="+now.Add(-4*time.Hour).Format(time.RFC3339), "--until="+lastOldEvent.Add(time.Second).Format(time.RFC3339))
+	}
 	for _, check := range reports {
 		check("after it")
 	}
@@ -231,7 +237,11 @@ func testUpgrade(t *testing.T, program, released string) {
 			if strings.Contains(expr, collectors.LLMMonthCost.Name) && len(was.results(t, collectors.LLMMonthCost.Name, now)) == 0 {
 				return // the old release lacks the monthly cost metric, so there is nothing to compare
 			}
-			expr = view.Fill(expr)
+			// The longer range of the upgraded server ends in a time without events. Its previous period must not be longer too.
+			previous := func(length time.Duration) string {
+				return fmt.Sprintf("[%.0fs] offset %.0fs", length.Seconds(), view.Compare.Seconds())
+			}
+			expr = strings.ReplaceAll(view.Fill(expr), previous(view.Range), previous(others.Range))
 			asked += assertBetweenReleases(t, job+", "+what+": "+expr, was.results(t, known, last), is.results(t, known, last), upgraded.results(t, expr, at))
 		}
 		boards, err := dashboards.All(cfg)
@@ -349,6 +359,9 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 		}
 		low, high := slices.Min(list), slices.Max(list)
 		size := math.Abs(high) // a change since the previous period can be negative
+		if strings.Contains(what, "clamp_min(1 - ") {
+			size = 1 - low // the extrapolation error is proportional to the ratio, not to its complement
+		}
 		slack := 0.05 * size
 		if strings.Contains(what, "[1h]") {
 			slack = size * float64(backfillStep) / float64(time.Hour) // Prometheus extrapolates before the first sample
@@ -358,6 +371,9 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 			// new series is 0, and then loses the series' first events. With few observations,
 			// losing those events moves a quantile within its bucket.
 			slack = high / 2
+		}
+		if strings.HasSuffix(what, " - 1") {
+			slack = max(slack, 0.01) // a change can be close to 0, but has the extrapolation errors of both totals
 		}
 		if high > 3 {
 			slack = max(slack, 3)
