@@ -12,6 +12,8 @@ var (
 	Decode    = decode
 	Encode    = encode
 	CreateKey = createKey
+
+	CheckKeyPermissions = checkKeyPermissions
 )
 
 const (

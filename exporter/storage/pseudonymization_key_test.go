@@ -134,3 +134,41 @@ func TestFailedKeyCreationLeavesNoKey(t *testing.T) {
 		must(t, err)
 	}
 }
+
+// Kubernetes mounts a secret with root as its owner, and lets the pod read it through its group.
+func TestGroupMayReadOnlyAKeyThatRootOwns(t *testing.T) {
+	const user = 65534
+	path := filepath.Join(t.TempDir(), "users.key")
+	require.NoError(t, os.WriteFile(path, nil, 0o600))
+	infos := map[os.FileMode]os.FileInfo{}
+	for _, mode := range []os.FileMode{0o640, 0o660, 0o644} {
+		require.NoError(t, os.Chmod(path, mode))
+		infos[mode] = stat(t, path)
+	}
+	if os.Geteuid() == 0 { // the exception does not apply to root, and the change of user rules out t.Parallel
+		require.Error(t, storage.CheckKeyPermissions(path, infos[0o640]))
+		if err := syscall.Seteuid(user); err != nil {
+			t.Skipf("cannot run as an unprivileged user: %v", err)
+		}
+		t.Cleanup(func() { require.NoError(t, syscall.Seteuid(0)) })
+	}
+	for name, c := range map[string]struct {
+		mode     os.FileMode
+		uid, gid uint32
+		accepted bool
+	}{
+		"owned by root":       {0o640, 0, user, true},
+		"in root's group":     {0o640, user, 0, false},
+		"the group writes":    {0o660, 0, user, false},
+		"everyone else reads": {0o644, 0, user, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			owner, ok := infos[c.mode].Sys().(*syscall.Stat_t)
+			require.True(t, ok)
+			owner.Uid = c.uid
+			owner.Gid = c.gid
+			err := storage.CheckKeyPermissions(path, infos[c.mode])
+			require.Equal(t, c.accepted, err == nil, "error: %v", err)
+		})
+	}
+}

@@ -1,6 +1,8 @@
 package storage_test
 
 import (
+	"encoding/binary"
+	"hash/crc32"
 	"os"
 	"path/filepath"
 	"strings"
@@ -106,4 +108,29 @@ func TestWatermarkSurvivesCrashAndFullDisk(t *testing.T) {
 			require.Contains(t, []stream.Position{{}, watermark(4)}, got, "seed %d", seed)
 		}
 	}
+}
+
+// Other releases read the file after an upgrade or a rollback, so its bytes must not change.
+func TestWatermarkKeepsItsFileFormat(t *testing.T) {
+	const header = "BOTXMARK" +
+		"\x01\x00\x00\x00" + // version
+		"\x04\x00\x00\x00" + // length of the stream name
+		"\x02\x01\x00\x00\x00\x00\x00\x00" + // sequence
+		"\x03\x00\x00\x00\x00\x00\x00\x00" + // epoch
+		"\x00\xf1\x53\x65\x00\x00\x00\x00\x05\x00\x00\x00" + // creation time
+		"BOTS"
+	want := make([]byte, 500)
+	copy(want, header)
+	want = binary.LittleEndian.AppendUint64(want, 7)
+	want = binary.LittleEndian.AppendUint32(want, crc32.Checksum(want, crc32.MakeTable(crc32.Castagnoli)))
+	at := stream.Position{Stream: "BOTS", Created: time.Unix(1_700_000_000, 5).UTC(), Epoch: 3, Applied: stream.Applied{Seq: 258, Count: 7}}
+	dir := t.TempDir()
+	s := open(t, dir)
+
+	require.NoError(t, s.SetWatermark(at))
+
+	got, err := os.ReadFile(filepath.Join(dir, "shown"))
+	require.NoError(t, err)
+	require.Equal(t, want, got)
+	requireWatermark(t, s, at)
 }
