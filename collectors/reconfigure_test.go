@@ -194,3 +194,12 @@ func TestRaisingBotLimitHandlesExpiredUser(t *testing.T) {
 	f.apply(eventAt("2027-05-14T00:00:00Z", "csat.offered", "c", ""))
 	require.Equal(t, 2.0, total(series(f.set, f.set.Clock()), UserMessages.Name+"_count"))
 }
+
+func TestReconfigureKeepsReportingRejectedMessages(t *testing.T) {
+	var reasons []string
+	s := New(Defaults())
+	s.OnReject(func(_ int64, _ *event.Event, r *event.Reject) { reasons = append(reasons, r.Reason.String()) })
+	s = s.Reconfigure(Defaults())
+	s.Apply(1e18, nil, &event.Reject{Reason: event.Malformed})
+	require.Equal(t, []string{event.Malformed.String()}, reasons)
+}

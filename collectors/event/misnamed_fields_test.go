@@ -42,7 +42,9 @@ func TestEveryWrongNameLeadsToItsField(t *testing.T) {
 }
 
 func TestEnvMarksTestTrafficInAnyLetterCase(t *testing.T) {
-	for env, want := range map[string]bool{"test": true, "TEST": true, "tEsT": true, "": false, "testing": false, "teſt": false} {
+	for env, want := range map[string]bool{
+		"test": true, "TEST": true, "tEsT": true, "": false, "prod": false, "testing": false, "teſt": false,
+	} {
 		require.Equal(t, want, (&Event{Env: env}).IsTest(), env)
 	}
 }

@@ -37,3 +37,12 @@ func TestClosestAllowsEditsToAThirdOfTheLetters(t *testing.T) {
 	}
 	require.Equal(t, "abx", Closest("abc", []string{"abx", "aby"}), "the first of two equally close names")
 }
+
+func TestOnlyAnExactSwapOfNeighborsIsATransposition(t *testing.T) {
+	for name, want := range map[string]bool{"cahnnel": true, "caxnnel": false, "cxhnnel": false, "caannel": true, "cahnnex": false} {
+		t.Run(name, func(t *testing.T) {
+			require.Equal(t, want, Similar(name, "channel"))
+			require.Equal(t, want, Similar("channel", name))
+		})
+	}
+}

@@ -266,3 +266,16 @@ func TestSlabRejectsInvalidData(t *testing.T) {
 		t.Run(name, func(t *testing.T) { require.Error(t, load(values...)) })
 	}
 }
+
+func TestPreferredSlotFollowsTheBitsAfterTheShardNumber(t *testing.T) {
+	p := shard[value]{slots: make([]slot[value], 1000)}
+	const half = 1 << (63 - shardBits)
+	for k, want := range map[Key]int{
+		{Lo: math.MaxUint64}:  0,
+		{Hi: 2 * half, Lo: 1}: 0,
+		{Hi: half}:            p.homes() / 2,
+		{Hi: math.MaxUint64}:  p.homes() - 1,
+	} {
+		require.Equal(t, want, p.home(k), "key %x", k)
+	}
+}
