@@ -109,3 +109,13 @@ func TestBadDayIsOmittedIfTheKPIImprovedOverall(t *testing.T) {
 	require.Len(t, s.better.changes, 2)
 	require.Empty(t, s.worse.changes)
 }
+
+func TestFileLinksOnlyToFiguresThatItShows(t *testing.T) {
+	r := failingCalls(t, Pair{}, map[string][7]int{"shop": {}})
+	better := r.summary().better.changes
+	require.NotEmpty(t, better)
+	b := newPageBuilder(r, nil)
+	assert.Equal(t, "#"+kpiAnchor(better[0].KPI), b.urlOfFigure(&better[0]))
+	better[0].KPI = "KPI without a figure"
+	assert.Empty(t, b.urlOfFigure(&better[0]))
+}

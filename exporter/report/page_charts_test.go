@@ -110,3 +110,9 @@ func TestLegendNamesTheLatestFiveReleases(t *testing.T) {
 	want := strings.Repeat("Release of shop on 15 December 2026, 00:00. ", 5) + "Showing the 5 latest releases out of 6."
 	require.Equal(t, want, r.releaseLegend())
 }
+
+func TestOverviewExplainsTheReleaseMarks(t *testing.T) {
+	r := chartedWeek(&Result{})
+	r.Releases = []Release{{"shop", inDecember(15)}}
+	require.Equal(t, "Release of shop on 15 December 2026, 00:00.", newPageBuilder(r, nil).overview().Releases)
+}

@@ -208,3 +208,23 @@ func TestSameWeekdayIsNotComparedIfItsEventsAreLost(t *testing.T) {
 		require.Equal(t, want, p.Previous(p.TimeRange), resolution)
 	}
 }
+
+func TestPeriodIsRoundedToAtLeastOneIntervalOfTheSource(t *testing.T) {
+	minutes := func(from, to float64) timetext.TimeRange {
+		return decemberRange(14+from/(24*60), 14+to/(24*60))
+	}
+	dataEnd := minutes(0, 590).To
+	for name, c := range map[string]struct{ period, want timetext.TimeRange }{
+		"nearest hours":         {minutes(80, 160), minutes(60, 180)},
+		"both ends round down":  {minutes(125, 140), minutes(60, 120)},
+		"both ends round up":    {minutes(160, 170), minutes(120, 180)},
+		"in the last interval":  {minutes(575, 580), minutes(540, 580)},
+		"just before that hour": {minutes(420, 535), minutes(420, 540)},
+	} {
+		t.Run(name, func(t *testing.T) {
+			got := Period{TimeRange: c.period, requested: c.period}.roundedTo(time.Hour, dataEnd)
+			require.Equal(t, c.want, got.TimeRange)
+			require.Equal(t, c.want, got.requested)
+		})
+	}
+}
