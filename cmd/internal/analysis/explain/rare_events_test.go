@@ -53,6 +53,8 @@ func TestRareEventsAreExplained(t *testing.T) {
 		{time.Second, func() event.Event { return rating(event.Positive) }, "c feedback.given: message m rated positive; user counted as active"},
 		{time.Second, func() event.Event { return rating(event.Positive) },
 			"c feedback.given: message m was already rated positive; user counted as active"},
+		{0, func() event.Event { return rating(event.Withdrawn) },
+			"c feedback.given: rating of message m changed from positive to none; user counted as active"},
 		{time.Second, func() event.Event { return csat }, ""},
 		{time.Second, func() event.Event { return csat }, "c csat.submitted: CSAT rating unchanged at 2; user counted as active"},
 		{time.Second, func() event.Event { return event.Event{Kind: event.ToolCalled, Tool: "crm", Error: "timeout"} },

@@ -134,3 +134,8 @@ func TestSimultaneousChatsKeepTheOrderInWhichTheyWereOpened(t *testing.T) {
 	c := collect(t, collectors.Defaults(), "old 1 ask\nnew 1 ask end")
 	assert.Equal(t, []string{"old", "new"}, []string{c.records[0].Source, c.records[1].Source})
 }
+
+func TestSegmentThatIsNamedAfterAChatEndedDoesNotSelectTheChat(t *testing.T) {
+	r := judgeTraffic(t, "--segment=gold\nold 1 segment=gold ask end\nnew 2 segment=gold ask end\nnew 4 ask end 1s segment=gold csat:4")
+	assert.Equal(t, []int{1, 2}, []int{r.Old, r.New})
+}

@@ -16,6 +16,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
 // For each kind of failure, the golden file lists the chats, replies or calls that are examined.
@@ -94,5 +95,16 @@ func TestTurnWithoutATopicOrAgentInheritsThemFromItsChat(t *testing.T) {
 		require.Equal(t, c.topic, appliesToTurn(&c.turn, id, chats.Topic), name)
 		require.Equal(t, c.agent, appliesToTurn(&c.turn, id, chats.Agent), name)
 		require.True(t, appliesToTurn(&c.turn, id, chats.Segment), name)
+	}
+}
+
+func TestSpanIsCoveredOnlyIfItsEventsWereRead(t *testing.T) {
+	hour := func(n int) time.Time { return time.Date(2026, 3, 2, n, 0, 0, 0, time.UTC) }
+	c := Cases{
+		judged:  []judgedCase{{at: hour(2).UnixNano()}},
+		Periods: []timetext.TimeRange{{From: hour(0), To: hour(5)}, {From: hour(10)}},
+	}
+	for span, want := range map[[2]int]bool{{0, 5}: false, {1, 5}: true, {1, 6}: false, {9, 12}: false, {10, 20}: true} {
+		require.Equal(t, want, c.covers(timetext.TimeRange{From: hour(span[0]), To: hour(span[1])}), "hours %v", span)
 	}
 }
