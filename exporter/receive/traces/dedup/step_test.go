@@ -167,3 +167,17 @@ func TestShorterSpansAreCountedEvenIfThereAreMoreOfThem(t *testing.T) {
 		testSpan{"b/2", 50, 250, chatCall}, testSpan{"b/3", 1000, 1200, chatCall})
 	require.Equal(t, steps[1:], filter(steps, nil))
 }
+
+func TestCallIsPairedWithTheUsageRecordThatEndsFirst(t *testing.T) {
+	call := testSpan{"a/1", 100, 500, chatCall}
+	for name, c := range map[string]struct{ paired, counted testSpan }{
+		"different ends": {testSpan{"a/3", 500, 501, usageRecord}, testSpan{"a/2", 600, 601, usageRecord}},
+		"same end":       {testSpan{"a/2", 500, 510, usageRecord}, testSpan{"a/3", 505, 510, usageRecord}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			counted := filter(sendAll(t, &Deduplicator{}, call, c.counted, c.paired), nil)
+			require.Len(t, counted, 2)
+			require.Equal(t, sendAll(t, &Deduplicator{}, c.counted)[0].ID(), counted[1].ID())
+		})
+	}
+}

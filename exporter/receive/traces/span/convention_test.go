@@ -301,3 +301,9 @@ func TestEveryModelVendorIsInferred(t *testing.T) {
 	r.send(t, attrMap{"service.name": "Shop"}, testSpan{"s/1", 0, 9, attrMap{"gen_ai.operation.name": "chat", "gen_ai.request.model": "gpt-5", "gen_ai.provider.name": "Shop"}})
 	require.Contains(t, string(r.payloads[0]), `"provider":"openai"`)
 }
+
+func TestOnlyLLMSpansArePreparationsOfACall(t *testing.T) {
+	e := eventOf(t, attrMap{"name": "Orders._prepare_refund", "openinference.span.kind": "TOOL", "tool.name": "refund"})
+	require.Equal(t, "bot.tool.called", e.Type)
+	require.Equal(t, "refund", e.Data["tool"])
+}

@@ -183,3 +183,28 @@ func TestMisroutedRequestGetsTheHintForItsType(t *testing.T) {
 	require.EqualError(t, Misrouted("resource_logs"), misroutedHints["resourceLogs"])
 	require.NoError(t, Misrouted("schemaUrl"))
 }
+
+func TestOnlyPrintableTextOfAnUnusualLengthIsAMetricName(t *testing.T) {
+	for id, want := range map[string]bool{
+		"http.requests": true, " ~": true, "": false, "ab\x1f": false, "ab\x7f": false, "ab\xff": false,
+		strings.Repeat("a", 16): false, strings.Repeat("a", 32): false,
+	} {
+		require.Equal(t, want, isMetricName([]byte(id)), "%q", id)
+	}
+}
+
+func TestListIsNotTakenForItsFirstElement(t *testing.T) {
+	const fields = `"attributes": [{"key": "gen_ai.request.model", "value": {"arrayValue": {"values": [{"stringValue": "m"}]}}}]`
+	spans, err := ReadAll(spantest.JSONRequest("", "scope", fields), true)
+	require.NoError(t, err)
+	require.Len(t, spans, 1)
+	require.Empty(t, spans[0].attrs.text("gen_ai.request.model"))
+}
+
+func TestSyntaxErrorInASavedFileNamesItsLine(t *testing.T) {
+	const cutOff = " is cut off; remove the incomplete request, or copy the file again after it has been written"
+	for _, end := range []string{`"resourceSp`, `"resourceSpans": [`, `"a": tr`, `"a": -`, `"a": 1.`, `"a": "\u00`, `"a": 1,`} {
+		_, err := splitJSONRequests([]byte("{\"resourceSpans\": []}\n{\n" + end))
+		require.EqualError(t, err, "line 3"+cutOff, end)
+	}
+}

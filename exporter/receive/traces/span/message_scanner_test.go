@@ -41,6 +41,7 @@ var messageFormats = map[string]struct {
 	"names that are no strings":      {`[{"name":null,"type":{"a":1},"role":"user"}]`, messageList{RoleUser, 1, nil}},
 	"text that looks like a message": {`[{"role":"user","content":"{\"role\":\"tool\"}"}]`, messageList{RoleUser, 1, nil}},
 	"truncated":                      {`[{"role":"user"},{"role":"assistant","content":"Hel`, messageList{}},
+	"truncated within a role":        {`[{"role":"user"},{"role":"assi`, messageList{}},
 	"plain text":                     {`Where is my parcel?`, messageList{}},
 	"deeply nested":                  {strings.Repeat("[", 5000) + `{"role":"user"}` + strings.Repeat("]", 5000), messageList{}},
 }

@@ -45,3 +45,14 @@ func TestSizeIsCloseToTheHeapUsage(t *testing.T) {
 		})
 	}
 }
+
+func TestSizeIncludesOnlyTheNamesThatAreNotShared(t *testing.T) {
+	sizeOf := func(name string) int {
+		sel := attributeSelector{Decoder: &Decoder{}}
+		var a attribute
+		require.True(t, sel.selectName(&a, []byte(name)).keep, name)
+		return attributes{a}.size()
+	}
+	const ownName = "judge.evaluation.name"
+	require.Equal(t, allocated(len(ownName)), sizeOf(ownName)-sizeOf("gen_ai.request.model"))
+}

@@ -73,3 +73,11 @@ func TestTurnsAreShiftedOnlyOutsideTheAcceptedTimes(t *testing.T) {
 		require.Zero(t, e.Corrected(0))
 	}
 }
+
+func TestSpansEnterTheGracePeriodOnceTheirParentServesSeveralUsers(t *testing.T) {
+	a := NewAssembler()
+	a.Add(decode(testSpan{"sdk/2<1", 0, 9, llmCall.With("chat.id", "a", "user.id", "ada")}), span.Path{}, 0)
+	require.Zero(t, a.inGracePeriod)
+	a.Add(decode(testSpan{"sdk/3<1", 5000, 5009, llmCall.With("chat.id", "b", "user.id", "bob")}), span.Path{}, 0)
+	require.Equal(t, 2, a.inGracePeriod)
+}

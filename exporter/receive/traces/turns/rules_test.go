@@ -191,3 +191,26 @@ func TestLateToolRequestCountsOnlyIfItOverlapsTheLastCall(t *testing.T) {
 		require.Equal(t, want, done.Exchanges[0].wantsTool, end)
 	}
 }
+
+func TestAgentWithAStreamedCallIsPreferredAsTheReply(t *testing.T) {
+	agent := spantest.Merged(inChat, agentRun)
+	done := complete(NewAssembler(),
+		testSpan{"sdk/1", 0, 900, agent}, testSpan{"sdk/2<1", 10, 800, llmCall},
+		testSpan{"sdk/3", 100, 500, agent.With("name", "reply")},
+		testSpan{"sdk/4<3", 110, 200, llmCall.With("ai.response.msToFirstChunk", 1)}, testSpan{"sdk/5<3", 210, 400, llmCall})
+	require.Len(t, done.Exchanges, 1)
+	require.Equal(t, spantest.StartSecond*1e9+500e6, done.Exchanges[0].AnsweredAt)
+}
+
+func TestEarlierSpanMovesTheStartOfATurnOnlyUntilItsMessageIsCounted(t *testing.T) {
+	a := NewAssembler()
+	a.Add(decode(testSpan{"sdk/1", 0, 900, inChat}), span.Path{}, 0)
+	earlier := a.deadlines[0]
+	later := earlier.Start() + 1
+	for counted, want := range map[bool]uint64{false: earlier.Start(), true: later} {
+		turn := &Turn{start: later}
+		turn.exchange = &Exchange{Turn: turn, lateAnswer: counted}
+		turn.include(earlier)
+		require.Equal(t, want, turn.start, "counted: %t", counted)
+	}
+}
