@@ -42,6 +42,7 @@ func TestCellsAreClassified(t *testing.T) {
 func TestTheEndOfANameStatesItsUnit(t *testing.T) {
 	for name, want := range map[string]time.Duration{
 		"Wait (s)": time.Second, "wait [MS]": time.Millisecond, "waitMinutes": time.Minute, "wait_us": time.Microsecond, "items": 0, "SMS": 0,
+		"_ms": time.Millisecond, "(s)": time.Second, "tMs": time.Millisecond, "Ms": 0, "wait_total": 0, "llm_waitMs": time.Millisecond,
 	} {
 		assert.Equal(t, want, unitOfName(name), name)
 	}
@@ -72,4 +73,14 @@ func TestBlocksWithToolCallsOrReasoningAreNoMessages(t *testing.T) {
 func TestANameFromAFlagBecomesValidUTF8(t *testing.T) {
 	log := mustRead(t, strings.NewReader(chatTable("role", "user bot")), Options{Bot: "caf\xe9"})
 	assert.Equal(t, "caf\uFFFD", eventsOf(t, log)[0].Bot)
+}
+
+func TestOnlyShortValuesThatAreNoSentencesAreLabels(t *testing.T) {
+	longest := "fallback" + strings.Repeat("x", maxKindBytes-len("fallback"))
+	for value, want := range map[string]bool{
+		"fallback": true, longest: true, longest + "x": false, "any fallback?": false, "we have no fallback plan": false, "greeting": false,
+	} {
+		c := column{values: []string{"other", value}}
+		assert.Equal(t, want, c.hasLabel(isFallbackIntent), value)
+	}
 }

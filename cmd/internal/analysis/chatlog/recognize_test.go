@@ -113,3 +113,8 @@ func TestARoleColumnWithTooManyOrTooLongValuesIsRefused(t *testing.T) {
 func TestSuggestedFlagsHaveNoControlCharacters(t *testing.T) {
 	require.Equal(t, "'chat=a [2J'", shellWord("chat=a\x1b[2J"))
 }
+
+func TestFilledColumnIsPreferredToAnEmptyColumnWithABetterName(t *testing.T) {
+	const table = "chat,role,time,topic,category\nc,user,1740823200,,billing\nc,bot,1740823201,,billing\n"
+	require.Equal(t, "category", columnFor(mustRead(t, strings.NewReader(table), parseFlags(t, nil)), "topic"))
+}

@@ -180,3 +180,19 @@ func TestLinesWithoutTimesStayInTheirQuotedCell(t *testing.T) {
 	all := mustRead(t, "chat,role,text\nc,user,\"a\nb,c,d\"\n", "text")
 	require.Equal(t, []string{"a\nb,c,d"}, all.rows)
 }
+
+func TestHeaderMayUseEitherWayToEscapeQuotes(t *testing.T) {
+	for header, want := range map[string]string{
+		`"say ""hi"", ok"`: `say "hi", ok`, `"say \"hi\", ok"`: `say "hi", ok`, `"a, b\"`: `a, b\`, `"a\\b"`: `a\\b`,
+	} {
+		all := mustRead(t, replaced(csvTable, "text", header))
+		require.Equal(t, []string{"chat", "time", "role", want}, all.Columns(), header)
+	}
+}
+
+func TestWiderOfTwoEquallyFrequentRowWidthsIsUsed(t *testing.T) {
+	const short, full = "a,2026-01-05 09:00,user\n", "a,2026-01-05 09:01,bot,hi\n"
+	for _, text := range []string{short + full, full + short} {
+		require.Equal(t, []string{"1", "2", "3", "4"}, mustRead(t, text).Columns(), text)
+	}
+}
