@@ -359,9 +359,6 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 		}
 		low, high := slices.Min(list), slices.Max(list)
 		size := math.Abs(high) // a change since the previous period can be negative
-		if strings.Contains(what, "clamp_min(1 - ") {
-			size = 1 - low // the extrapolation error is proportional to the ratio, not to its complement
-		}
 		slack := 0.05 * size
 		if strings.Contains(what, "[1h]") {
 			slack = size * float64(backfillStep) / float64(time.Hour) // Prometheus extrapolates before the first sample
@@ -371,9 +368,6 @@ func assertBetweenReleases(t *testing.T, what string, before, after, got map[str
 			// new series is 0, and then loses the series' first events. With few observations,
 			// losing those events moves a quantile within its bucket.
 			slack = high / 2
-		}
-		if strings.HasSuffix(what, " - 1") {
-			slack = max(slack, 0.01) // a change can be close to 0, but has the extrapolation errors of both totals
 		}
 		if high > 3 {
 			slack = max(slack, 3)
