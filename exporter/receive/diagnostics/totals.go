@@ -1,7 +1,6 @@
 package diagnostics
 
 import (
-	"slices"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
@@ -31,25 +30,6 @@ type totals struct {
 	usualTurn  time.Duration // moving average of the turns with LLM calls and without tools
 	// openRequests holds the hashes of the latest conversations whose last turn had an uncounted tool request.
 	openRequests bounded.Map[uint64, bool]
-}
-
-// maxAwaitedTraces limits the size of an [awaitedTraces].
-const maxAwaitedTraces = 32
-
-// awaitedTraces is a sample of the traces whose LLM calls may come from another service. It keeps the first traces of each
-// minute, because the calls of the newest traces are still on their way.
-type awaitedTraces struct {
-	hashes []uint64
-	since  time.Time
-}
-
-func (a *awaitedTraces) add(trace uint64, now time.Time) {
-	if now.Sub(a.since) >= time.Minute {
-		*a = awaitedTraces{since: now}
-	}
-	if len(a.hashes) < maxAwaitedTraces && !slices.Contains(a.hashes, trace) {
-		a.hashes = append(a.hashes, trace)
-	}
 }
 
 // hasPassed reports whether a check has passed in this receiver.

@@ -36,8 +36,8 @@ type Tracker struct {
 	services map[string]*service
 	// chatEvents holds no summaries. It only remembers which bots send their chats as events.
 	chatEvents tracesummary.Board
-	// tracesWithCalls is a hash table of the recent traces that had an LLM call. On a collision, the newer trace replaces the older.
-	tracesWithCalls [1024]uint64
+	// tracesWithCalls holds the recent traces of all services that had an LLM call.
+	tracesWithCalls recentTraces
 }
 
 // New returns a Tracker that reads the time from the function "now".
@@ -160,8 +160,7 @@ func (t *Tracker) observeSteps(steps []*traces.Step, services *serviceCache, arr
 			continue
 		}
 		if step.IsCall() {
-			trace := t.hash(step.Trace())
-			*t.slotOf(trace) = trace
+			t.tracesWithCalls.add(t.hash(step.Trace()))
 		}
 		s.observeStep(step, arrival)
 		if !s.totals.active && step.IsRoutine() {
@@ -195,12 +194,6 @@ func (t *Tracker) hash(id string) uint64 {
 	}
 	return maphash.String(t.seed, id)
 }
-
-func (t *Tracker) slotOf(trace uint64) *uint64 {
-	return &t.tracesWithCalls[trace%uint64(len(t.tracesWithCalls))]
-}
-
-func (t *Tracker) hasCalls(trace uint64) bool { return trace != 0 && *t.slotOf(trace) == trace }
 
 // Waiting records which spans currently wait for their parent. It replaces the result of the previous call.
 func (t *Tracker) Waiting(waits map[string]turns.Wait) {
@@ -245,7 +238,7 @@ func (t *Tracker) Reports() []tracesummary.Report {
 // settle updates the evidence that changes without new spans from the service.
 func (t *Tracker) settle(s *service, now time.Time) {
 	// A service needs no LLM calls of its own if another service, such as a gateway, reports the calls of its traces.
-	if slices.ContainsFunc(s.totals.awaited.hashes, t.hasCalls) {
+	if slices.ContainsFunc(s.totals.awaited.hashes, t.tracesWithCalls.contains) {
 		s.record(tracesummary.NoCalls, false, now)
 		s.totals.awaited = awaitedTraces{}
 	}
