@@ -5,7 +5,7 @@ go 1.26.0
 require (
 	github.com/Masterminds/sprig/v3 v3.3.0 // tests: the template functions of Helm charts
 	github.com/alecthomas/kingpin/v2 v2.4.0 // command-line flags, as in other Prometheus exporters
-	github.com/cespare/xxhash/v2 v2.3.0 // fast hashes that identify stream messages
+	github.com/cespare/xxhash/v2 v2.3.0 // fast hashes that are the same in every run
 	github.com/chromedp/cdproto v0.161.4 // tests: the commands of the Chrome DevTools Protocol
 	github.com/chromedp/chromedp v0.24.8 // tests: drives Chromium on the report page
 	github.com/cloudevents/sdk-go/protocol/nats_jetstream/v2 v2.16.2 // tests: events that the CloudEvents SDK publishes to JetStream

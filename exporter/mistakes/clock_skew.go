@@ -2,10 +2,11 @@ package mistakes
 
 import (
 	"fmt"
-	"hash/maphash"
 	"slices"
 	"strings"
 	"time"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
@@ -79,7 +80,7 @@ func (d *Detector) checkClock(e *event.Event, stored int64, past, future time.Du
 		skew.recent = [skewWindow]uint32{}
 		skew.suspicious = 0
 	}
-	skew.add(uint32(maphash.String(chatHashSeed, e.Chat))|1, stored)
+	skew.add(uint32(xxhash.Sum64String(e.Chat))|1, stored)
 	skew.stored = stored
 	skew.age = age
 	skew.outOfBounds = outOfBounds

@@ -1,8 +1,9 @@
 package mistakes
 
 import (
-	"hash/maphash"
 	"strings"
+
+	"github.com/cespare/xxhash/v2"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
@@ -33,7 +34,7 @@ func (d *Detector) checkDoubleCounting(e *event.Event, stored int64) {
 		}
 		d.chats = make([]chatSources, trackedChats)
 	}
-	chat := maphash.Comparable(chatHashSeed, [2]string{e.Bot, e.Chat})
+	chat := 31*xxhash.Sum64String(e.Bot) + xxhash.Sum64String(e.Chat)
 	slot := &d.chats[chat%trackedChats]
 	if slot.chat != chat {
 		*slot = chatSources{chat: chat}

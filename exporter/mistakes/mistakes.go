@@ -5,7 +5,6 @@
 package mistakes
 
 import (
-	"hash/maphash"
 	"log/slog"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -25,8 +24,6 @@ type Detector struct {
 	shared sharedid.Detector
 	badIDs []lint.BadID // scratch space
 }
-
-var chatHashSeed = maphash.MakeSeed()
 
 // NewDetector returns a Detector without warnings.
 func NewDetector(log *slog.Logger) *Detector { return &Detector{log: log} }

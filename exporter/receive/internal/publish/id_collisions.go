@@ -1,9 +1,9 @@
 package publish
 
 import (
-	"hash/maphash"
 	"sync"
 
+	"github.com/cespare/xxhash/v2"
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -13,7 +13,6 @@ import (
 // different event. A retry has the same payload, so it is not a collision.
 type idTracker struct {
 	mu      sync.Mutex
-	seed    maphash.Seed
 	entries []idEntry // indexed by ID hash; a new ID overwrites the entry at its index
 }
 
@@ -34,11 +33,10 @@ func (t *idTracker) track(m *nats.Msg, kind event.Kind) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.entries == nil {
-		t.seed = maphash.MakeSeed()
 		t.entries = make([]idEntry, trackedIDs)
 	}
-	id := maphash.String(t.seed, m.Header.Get(nats.MsgIdHdr))
-	payload := maphash.Bytes(t.seed, m.Data)
+	id := xxhash.Sum64String(m.Header.Get(nats.MsgIdHdr))
+	payload := xxhash.Sum64(m.Data)
 	switch entry := &t.entries[id%trackedIDs]; {
 	case entry.id != id:
 		*entry = idEntry{id: id, payload: payload, kind: kind}
@@ -55,7 +53,7 @@ func (t *idTracker) isCollision(m *nats.Msg) (event.Kind, bool) {
 	if t.entries == nil {
 		return event.None, false
 	}
-	id := maphash.String(t.seed, m.Header.Get(nats.MsgIdHdr))
+	id := xxhash.Sum64String(m.Header.Get(nats.MsgIdHdr))
 	entry := &t.entries[id%trackedIDs]
 	if entry.id != id || entry.collisions == 0 {
 		return event.None, false
