@@ -92,6 +92,20 @@ func (l *layout) lacksIDs() bool {
 // open reports whether a column may still be recognized for m.
 func (l *layout) open(m meaning) bool { return !l.given[m] && len(l.of[m]) == 0 }
 
+// only returns the unused column that passes the test, or nil unless there is exactly one.
+func (l *layout) only(test func(*column) bool) *column {
+	var found *column
+	for _, c := range l.columns {
+		if !c.used && test(c) {
+			if found != nil {
+				return nil
+			}
+			found = c
+		}
+	}
+	return found
+}
+
 func (l *layout) use(m meaning, columns ...*column) {
 	for _, c := range columns {
 		if c != nil {
