@@ -104,7 +104,9 @@ func lengthOfVisit(chat []entry) int {
 	return n
 }
 
-// inherit fills an empty field from the previous row that has a value, else from the first such row, else with the default.
+// inherit fills in a field in the rows where it is empty. Such a row gets the most recent value before it, or the first value in the
+// chat if there is no earlier value. If no row has a value, all rows get the given default value. Rows that are kept only for their
+// segment do not pass their values on.
 func inherit(rows []entry, field func(*entry) *string, value string) {
 	for i := range rows {
 		if v := *field(&rows[i]); v != "" && !rows[i].is(onlySegment) {
