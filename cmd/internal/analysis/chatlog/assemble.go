@@ -98,7 +98,11 @@ func lengthOfChat(rows []entry) int {
 // the chat.
 func lengthOfVisit(chat []entry) int {
 	n := 1
-	for n < len(chat) && (!chat[n].is(userIsChat) || chat[n].at-chat[n-1].at < visitGap) {
+	for n < len(chat) {
+		followsLongPause := chat[n].at-chat[n-1].at >= visitGap
+		if followsLongPause && chat[n].is(userIsChat) {
+			break
+		}
 		n++
 	}
 	return n

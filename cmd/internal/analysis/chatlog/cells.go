@@ -100,7 +100,8 @@ func responseTimeUnit(c *column) (unit time.Duration, ok bool) {
 		for _, name := range responseTimeNames {
 			rest, found := strings.CutPrefix(key, name)
 			unit = units[strings.TrimPrefix(rest, "in")]
-			if found && (rest == "" || unit != 0) {
+			endsWithNameOrUnit := rest == "" || unit != 0
+			if found && endsWithNameOrUnit {
 				return unit, !c.outer
 			}
 		}

@@ -48,7 +48,10 @@ func parseKind(cell string) kind {
 		return known
 	}
 	parts := splitWords(cell)
-	if len(parts) > 1 && (parts[0] == "tool" || slices.Contains(actionWords, parts[len(parts)-1])) {
+	if len(parts) < 2 {
+		return kindUnknown
+	}
+	if parts[0] == "tool" || slices.Contains(actionWords, parts[len(parts)-1]) {
 		return kindInternal
 	}
 	return kindUnknown

@@ -103,7 +103,10 @@ func (d *orderDetector) direction(nested bool) int {
 
 // positionsAgree reports whether the positions rise with the time. Message IDs may be random, so they need evidence.
 func (d *orderDetector) positionsAgree(areIDs bool) bool {
-	return 20*d.positions.down <= d.positions.up && (!areIDs || d.positions.up > 0)
+	if areIDs && d.positions.up == 0 {
+		return false
+	}
+	return 20*d.positions.down <= d.positions.up
 }
 
 // orderTies puts the rows with equal times into the order of the conversation.

@@ -20,7 +20,8 @@ func (l *layout) findChat() error {
 		return nil
 	}
 	candidates := chatNames.best(l.columns, func(c *column) bool {
-		return hasIDs(c) && (!l.nested || len(c.values) == len(l.sample))
+		missesNestedRows := l.nested && len(c.values) != len(l.sample)
+		return hasIDs(c) && !missesNestedRows
 	})
 	c := first(candidates)
 	id := l.lookUp("chat.id")
@@ -83,7 +84,8 @@ func (l *layout) findUser() error {
 			candidates = vagueUserNames.best(l.columns, func(c *column) bool {
 				// "name" can also be the name of a chat, a step or a tool.
 				isSameInAllChats := l.column(colChat) != nil && !c.varies()
-				if c.keys[0] == "name" && (l.roles != nil || isSameInAllChats) {
+				mayNameSomethingElse := l.roles != nil || isSameInAllChats
+				if c.keys[0] == "name" && mayNameSomethingElse {
 					return false
 				}
 				isRole := func(v string) bool { return knownRoles[fold(v)] != roleUnknown }

@@ -98,8 +98,11 @@ func (l *layout) bestRoles() (best *roleTable, others []*roleTable) {
 		return best, others
 	}
 	author := recipient.column
-	if best != nil && (!best.has(roleUnknown) || recipient.has(roleUnknown)) {
-		author = best.column
+	if best != nil {
+		recipientIsClearer := best.has(roleUnknown) && !recipient.has(roleUnknown)
+		if !recipientIsClearer {
+			author = best.column
+		}
 	}
 	best, _ = l.sampleRolesWith(author, recipient.column)
 	return best, others

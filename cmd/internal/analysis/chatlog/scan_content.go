@@ -41,8 +41,9 @@ func (s *scanner) scanKinds(row rows.Row, e *entry) {
 			continue
 		}
 		v := c.add(cell)
+		describesTopic := isAnsweredQuestion && !v.isGiven
 		switch {
-		case v.kind == kindInternal && (v.isGiven || !isAnsweredQuestion):
+		case v.kind == kindInternal && !describesTopic:
 			e.flags |= isInternal
 			s.skippedKinds[v.number]++
 		case v.kind == kindUnknown && v.number != 0 && v.rows < fewestRows: // the rarest kind is the most specific

@@ -19,7 +19,9 @@ const (
 )
 
 func tooManyBadRows(bad, good int) bool {
-	return bad*badRowShare > bad+good && (bad > toleratedBadRows || bad >= good)
+	exceedsShare := bad*badRowShare > bad+good
+	areFew := bad <= toleratedBadRows && bad < good
+	return exceedsShare && !areFew
 }
 
 // csvReader reads delimited text.
@@ -125,7 +127,8 @@ func (c *csvReader) fill() error {
 func (c *csvReader) split(r *record, q quoting) (outcome, error) {
 	for {
 		result := r.split(c.data[:min(len(c.data), MaxRowBytes)], c.atEOF && len(c.data) <= MaxRowBytes, c.separator, q)
-		isTooLarge := len(c.data) > MaxRowBytes || len(c.data) == MaxRowBytes && !c.atEOF
+		continuesPastLimit := len(c.data) == MaxRowBytes && !c.atEOF
+		isTooLarge := len(c.data) > MaxRowBytes || continuesPastLimit
 		if result != incomplete || isTooLarge {
 			return result, nil
 		}

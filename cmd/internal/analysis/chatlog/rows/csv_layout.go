@@ -191,6 +191,10 @@ func isComment(cells []string) bool { return len(cells[0]) > 1 && cells[0][0] ==
 // isRule reports whether a record is empty or a horizontal line, as SQL clients and Markdown draw below the header.
 func isRule(cells []string) bool {
 	return !slices.ContainsFunc(cells, func(cell string) bool {
-		return cell != "" && (cell[0] > '=' || strings.Trim(cell, "-+=: \x00\x1a") != "")
+		if cell == "" {
+			return false
+		}
+		startsWithText := cell[0] > '=' // a fast path, because '=' is the highest character of a rule
+		return startsWithText || strings.Trim(cell, "-+=: \x00\x1a") != ""
 	})
 }

@@ -63,7 +63,8 @@ func (r *record) split(data []byte, atEOF bool, separator byte, q quoting) outco
 		if i < len(data) && data[i] == separator {
 			continue
 		}
-		mayContinue := i == len(data) || i == len(data)-1 && data[i] == '\r'
+		mayAwaitLF := i == len(data)-1 && data[i] == '\r'
+		mayContinue := i == len(data) || mayAwaitLF
 		if !atEOF && mayContinue {
 			return incomplete
 		}
@@ -191,7 +192,7 @@ func isASCII(text []byte) bool {
 // lineBreakSize returns the length of the LF, CRLF or CR at the start of data, or 0.
 func lineBreakSize(data []byte) int {
 	switch {
-	case len(data) == 0 || data[0] != '\n' && data[0] != '\r':
+	case !startsWithEither(data, '\n', '\r'):
 		return 0
 	case data[0] == '\r' && len(data) > 1 && data[1] == '\n':
 		return 2

@@ -24,7 +24,7 @@ func IsTable(prefix []byte) bool {
 	failures := 0
 	// Events may follow any amount of garbage, so look at every line that starts an object.
 	for rest := prefix; len(rest) > 0 && failures < maxFailures; {
-		if start := bytes.TrimLeft(rest, " \t,\x00"); len(start) > 0 && (start[0] == '{' || start[0] == '[') {
+		if start := bytes.TrimLeft(rest, " \t,\x00"); startsWithEither(start, '{', '[') {
 			s.reset(start)
 			if s.parse() != nil { // the tree is still useful, and the prefix may end anywhere
 				failures++

@@ -19,7 +19,8 @@ func startsWithJSON(text []byte) bool {
 		return len(text) > 0
 	}
 	isInArray := len(rest) < len(text)
-	return rest[0] == '{' || isInArray && startsWithEither(rest, ']', '"')
+	isEmptyOrStringArray := isInArray && startsWithEither(rest, ']', '"')
+	return rest[0] == '{' || isEmptyOrStringArray
 }
 
 // detect finds the records in the sample, and decides whether they are rows or chats.
@@ -112,7 +113,10 @@ func intactLines(sample []byte) (text []byte, isLines bool) {
 // isColumnar reports whether n is a table whose values are not grouped by row, as pandas writes by default.
 func (j *jsonReader) isColumnar(n int32) bool {
 	isSeries := func(n int32) bool {
-		return !j.some(n, j.hasChildren) && (j.kind(n) == '[' || j.member(n, "0") >= 0)
+		if j.some(n, j.hasChildren) {
+			return false
+		}
+		return j.kind(n) == '[' || j.member(n, "0") >= 0
 	}
 	return j.every(n, isSeries) && !j.some(n, func(child int32) bool { return !j.hasChildren(child) })
 }

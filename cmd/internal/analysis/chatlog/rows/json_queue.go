@@ -14,8 +14,9 @@ type pendingRow struct {
 
 // queueRecord queues a row, or the messages of a chat.
 func (j *jsonReader) queueRecord(record int32) {
+	mayBeChat := j.hasChildren(record) || j.kind(record) == '['
 	switch {
-	case j.nested && (j.hasChildren(record) || j.kind(record) == '['):
+	case j.nested && mayBeChat:
 		j.queueChat(record)
 	case j.kind(record) == '{':
 		j.queueMessage(pendingRow{message: record, chat: -1})

@@ -24,7 +24,8 @@ func startsComment(c byte) bool { return c == '#' || c == '/' || c == '`' }
 func (r *repairer) repair(text []byte) {
 	for i, c := range text {
 		if r.inString { // a line break cannot be part of a string, so it ends a string that was cut off
-			r.inString = c != '\n' && (r.escaped || c != '"')
+			isClosingQuote := c == '"' && !r.escaped
+			r.inString = c != '\n' && !isClosingQuote
 			r.escaped = !r.escaped && c == '\\'
 			continue
 		}

@@ -176,10 +176,11 @@ func (s *shapes) judge(n int32) confidence {
 	timed := elements.has(timeKey)
 	hasMessageKeys := elements.has(speakerKey|typeKey|textKey) || elements.isTurn()
 	hasTypedText := elements.has(textKey) && elements.has(typeKey)
+	looksLikeMessages := elements.isRow() || elements.isAnsweredText() || hasTypedText
 	switch {
 	case named && timed && hasMessageKeys:
 		return certain
-	case timed && (elements.isRow() || elements.isAnsweredText() || hasTypedText):
+	case timed && looksLikeMessages:
 		return unnamed
 	case named && elements.isRow():
 		return untimed

@@ -146,10 +146,12 @@ func (t *tree) member(n int32, key string) int32 {
 
 // appendCell appends the cell for a value. Null and empty containers have an empty cell.
 func (t *tree) appendCell(text []byte, n int32) []byte {
-	switch raw := t.raw(n); {
+	raw := t.raw(n)
+	isContainer := raw[0] == '[' || raw[0] == '{'
+	switch {
 	case raw[0] == '"':
 		return appendUnquoted(text, raw)
-	case raw[0] == 'n', (raw[0] == '[' || raw[0] == '{') && len(bytes.TrimSpace(raw[1:])) <= 1:
+	case raw[0] == 'n', isContainer && len(bytes.TrimSpace(raw[1:])) <= 1:
 		return text
 	default:
 		return append(text, raw...)

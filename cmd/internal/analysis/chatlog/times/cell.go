@@ -141,14 +141,16 @@ func Looks(cell string) bool {
 	var v value
 	v.read(cell)
 	isNumeric := v.kind == unix || v.kind == rounded || v.kind == serial
-	return isNumeric || v.kind == written && v.fitsAnyOrder()
+	isWrittenTime := v.kind == written && v.fitsAnyOrder()
+	return isNumeric || isWrittenTime
 }
 
 // LooksLikeDate reports whether the cell is plausibly a date without a time of day. A spreadsheet's day number, such as 46338, counts.
 func LooksLikeDate(cell string) bool {
 	var v value
 	v.read(cell)
-	return v.kind == wholeDay || v.kind == dateOnly && v.fitsAnyOrder()
+	isWrittenDate := v.kind == dateOnly && v.fitsAnyOrder()
+	return v.kind == wholeDay || isWrittenDate
 }
 
 // LooksLikeClock reports whether the cell is a time of day without a date.
