@@ -18,7 +18,8 @@ func (r *Reader) addAttributes(c *Record, f *session.Fact) {
 		c.User = maphash.Comparable(r.seed, [3]string{f.Bot, f.Channel, f.User})
 	}
 	r.addSegment(c, f)
-	if c.BeforeHandover == 0 && (f.FirstRequest || f.Kind == event.MessageOperator) {
+	showsHandover := f.FirstRequest || f.Kind == event.MessageOperator
+	if c.BeforeHandover == 0 && showsHandover {
 		c.BeforeHandover = len(c.Values)
 	}
 	add := func(v DimensionValue) uint32 {

@@ -111,10 +111,11 @@ func (c *Collector) selectPeriods(since, end time.Time) (*periods, error) {
 		since = c.Releases[n-1].At
 	}
 	span := timetext.TimeRange{From: since.In(c.location), To: end.In(c.location)}
+	lacksOneRelease := first[chats.OldSide].IsZero() || first[chats.NewSide].IsZero()
 	switch {
 	case first[chats.NoSide].IsZero():
 		return nil, noChatsError{errors.New("there are no chats to compare")}
-	case c.New != "" && (first[chats.OldSide].IsZero() || first[chats.NewSide].IsZero()):
+	case c.New != "" && lacksOneRelease:
 		return nil, noChatsError{c.unknownRelease()}
 	case c.New != "":
 		return &periods{new: c.period(chats.NewSide, span, 0), baseline: []*period{c.period(chats.OldSide, span, 0)}, canary: true}, nil

@@ -89,7 +89,10 @@ func (c *Collector) compareRejections(p *periods) (risen []rejections.Rise, doub
 	risen = count(p.new, func(k rejectKey) bool { return k.side == chats.NewSide }).
 		RisenSince(count(p.baseline[0], func(k rejectKey) bool { return k.side == chats.OldSide }))
 
-	unattributed := func(k rejectKey) bool { return k.side == chats.NoSide && (k.source == "" || c.sources[k.source]) }
+	unattributed := func(k rejectKey) bool {
+		mayBeFromNewRelease := k.source == "" || c.sources[k.source]
+		return k.side == chats.NoSide && mayBeFromNewRelease
+	}
 	since := p.new.From
 	dayBefore := p.new.From.AddDate(0, 0, -1)
 	now := c.countRejections(since, p.new.To, c.chatsBetween(since, p.new.To), unattributed)

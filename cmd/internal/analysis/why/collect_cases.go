@@ -164,8 +164,14 @@ func (c *Cases) internFactors(ids []uint32) *factorSet {
 
 func (c *Cases) isOutsidePeriods(in judgedCase) bool {
 	at := time.Unix(0, in.at)
-	contains := func(p timetext.TimeRange) bool { return !at.Before(p.From) && (p.To.IsZero() || !at.After(p.To)) }
+	contains := func(p timetext.TimeRange) bool { return periodCovers(p, at, at) }
 	return c.Periods != nil && !slices.ContainsFunc(c.Periods, contains)
+}
+
+// periodCovers reports whether an element of Cases.Periods includes both from and to. A period with a zero To has no end.
+func periodCovers(p timetext.TimeRange, from, to time.Time) bool {
+	endsEarlier := !p.To.IsZero() && to.After(p.To)
+	return !from.Before(p.From) && !endsEarlier
 }
 
 // NearestRelease returns the release closest to at, or nil if there is none within an hour.

@@ -99,6 +99,6 @@ func (c *Cases) covers(span timetext.TimeRange) bool {
 		return false
 	}
 	return c.Periods == nil || slices.ContainsFunc(c.Periods, func(p timetext.TimeRange) bool {
-		return !span.From.Before(p.From) && (p.To.IsZero() || !span.To.After(p.To))
+		return periodCovers(p, span.From, span.To)
 	})
 }

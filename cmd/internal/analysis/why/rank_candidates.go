@@ -135,7 +135,8 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	penalty := math.Log(float64(tried))
 	best := overall
 	margin := 2 * penalty
-	if len(singles) > 0 && (overall.score == 0 || singles[0].score > overall.score+penalty) {
+	beatsOverall := func(score float64) bool { return overall.score == 0 || score > overall.score+penalty }
+	if len(singles) > 0 && beatsOverall(singles[0].score) {
 		best = singles[0]
 		margin = penalty
 		for _, c := range singles {
