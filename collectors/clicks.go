@@ -63,7 +63,8 @@ func sanitizeDestination(destination string) string {
 	}
 	scheme, rest, ok := strings.Cut(destination, "//")
 	scheme = strings.TrimSpace(scheme) // browsers ignore whitespace in a URL
-	if !ok || scheme != "" && scheme[len(scheme)-1] != ':' {
+	startsLikeURL := scheme == "" || scheme[len(scheme)-1] == ':'
+	if !ok || !startsLikeURL {
 		return destination
 	}
 	host, _, _ := strings.Cut(rest, "/")

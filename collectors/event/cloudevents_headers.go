@@ -33,7 +33,9 @@ const messageIDHeader = "Nats-Msg-Id"
 // Content-Type of application/cloudevents means structured mode. Otherwise, a ce-specversion header
 // means binary mode. A message with neither is structured, as in the CloudEvents 1.0.2 binding.
 func (a *attributes) read(header map[string][]string) contentMode {
-	if _, ok := header[messageIDHeader]; len(header) == 0 || len(header) == 1 && ok {
+	_, hasID := header[messageIDHeader]
+	hasOnlyID := hasID && len(header) == 1
+	if len(header) == 0 || hasOnlyID {
 		return structuredMode // fast path for the common case of no relevant headers, which avoids iterating over the map
 	}
 	*a = attributes{}

@@ -97,7 +97,10 @@ func (f *Field) empty(e *Event) bool {
 	case TypeScale:
 		return *f.code(e) == 0 || *f.code(e) == DefaultScale
 	case TypeTokens, TypeSeconds, TypeCost, TypeGrade:
-		return *f.count(e) == 0 && (f.present == nil || !*f.present(e))
+		if *f.count(e) != 0 {
+			return false
+		}
+		return f.present == nil || !*f.present(e)
 	case TypeCurrency:
 		return *f.text(e) == "" || *f.text(e) == DefaultCurrency
 	}

@@ -42,7 +42,9 @@ func parseFixedPoint(literal string, places int, limit uint64) (n uint64, exact,
 			}
 		case c != '0':
 			exact = false
-			roundUp = roundUp || at == keep && c >= '5'
+			if at == keep && c >= '5' { // the first dropped digit decides
+				roundUp = true
+			}
 		}
 		at++
 	}

@@ -132,7 +132,10 @@ func (s *scanner) value(f uint8) bool {
 		c = '0'
 	}
 	v.kind = jsontext.Kind(c)
-	return ok && (f == fUnknown || s.r.put(f, v))
+	if !ok {
+		return false
+	}
+	return f == fUnknown || s.r.put(f, v)
 }
 
 func (s *scanner) literal(l string) bool {

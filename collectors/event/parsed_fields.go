@@ -13,7 +13,9 @@ type rawValue struct {
 func (v rawValue) isAbsent() bool { return v.kind == 0 || v.kind == 'n' }
 
 // isEmpty reports whether v is missing, null or the empty string.
-func (v rawValue) isEmpty() bool { return v.isAbsent() || v.kind == '"' && v.s == "" }
+func (v rawValue) isEmpty() bool { return v.isAbsent() || v.isEmptyString() }
+
+func (v rawValue) isEmptyString() bool { return v.kind == '"' && v.s == "" }
 
 // invalidKind marks an attribute that cannot be decoded, such as a header that is not UTF-8. It is
 // the JSON kind of an array. No field accepts an array, so validation rejects the attribute without

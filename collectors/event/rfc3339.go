@@ -91,11 +91,18 @@ func parseOffset(s string) (seconds int, ok bool) {
 }
 
 func saturate(seconds, nanos int64) int64 {
-	const e9 = 1_000_000_000
+	const (
+		e9 = 1_000_000_000
+		// These are the latest and the earliest time that fit, split so that the nanoseconds are not negative.
+		maxSeconds = math.MaxInt64 / e9
+		maxNanos   = math.MaxInt64 % e9
+		minSeconds = math.MinInt64/e9 - 1
+		minNanos   = e9 + math.MinInt64%e9
+	)
 	switch {
-	case seconds > math.MaxInt64/e9 || seconds == math.MaxInt64/e9 && nanos > math.MaxInt64%e9:
+	case seconds > maxSeconds, seconds == maxSeconds && nanos > maxNanos:
 		return math.MaxInt64
-	case seconds < math.MinInt64/e9-1 || seconds == math.MinInt64/e9-1 && nanos < e9+math.MinInt64%e9:
+	case seconds < minSeconds, seconds == minSeconds && nanos < minNanos:
 		return math.MinInt64
 	}
 	return seconds*e9 + nanos // the product may overflow, but adding nanos wraps it back into range

@@ -126,7 +126,7 @@ func (r *rawMessage) applyPlan(plan []step, e *Event) *Reject {
 		v := r.get(s.slot)
 		var rej *Reject
 		switch {
-		case !v.isAbsent() && (s.want != '"' || !v.isEmpty()):
+		case !s.isMissing(v):
 			rej = r.applyField(s, v, e)
 		case s.required:
 			rej = reject(MissingField, s.field)
@@ -138,6 +138,14 @@ func (r *rawMessage) applyPlan(plan []step, e *Event) *Reject {
 		}
 	}
 	return nil
+}
+
+// isMissing reports whether v gives the field no value. An empty string counts as missing only if the field is a string.
+func (s *step) isMissing(v rawValue) bool {
+	if v.isAbsent() {
+		return true
+	}
+	return s.want == '"' && v.isEmptyString()
 }
 
 // setDefault stores the default value of f in e.
@@ -191,7 +199,9 @@ func (r *rawMessage) applyField(s *step, v rawValue, e *Event) *Reject {
 		var exact bool
 		unit := f.Type.fixedPoint()
 		*f.count(e), exact, ok = parseFixedPoint(v.s, unit.places, unit.max)
-		ok = ok && (exact || unit.places > 0)
+		if !exact && unit.places == 0 { // an integer field must not be rounded
+			ok = false
+		}
 		if f.present != nil {
 			*f.present(e) = true
 		}

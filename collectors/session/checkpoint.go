@@ -128,7 +128,11 @@ func (t *State) saveSmall(w *codec.Writer) {
 		cells = append(cells, c)
 	}
 	sort.Slice(cells, func(i, j int) bool {
-		return cells[i].pair < cells[j].pair || cells[i].pair == cells[j].pair && cells[i].messages < cells[j].messages
+		a, b := cells[i], cells[j]
+		if a.pair != b.pair {
+			return a.pair < b.pair
+		}
+		return a.messages < b.messages
 	})
 	w.Uint(uint64(len(cells)))
 	for _, c := range cells {

@@ -40,7 +40,10 @@ func (d *days) advance(clock int64, out []Day) []Day {
 	ended := out[first:]
 	sort.Slice(ended, func(i, j int) bool {
 		a, b := ended[i], ended[j]
-		return a.Pair < b.Pair || a.Pair == b.Pair && a.Messages < b.Messages
+		if a.Pair != b.Pair {
+			return a.Pair < b.Pair
+		}
+		return a.Messages < b.Messages
 	})
 	d.sent.Reset()
 	clear(d.users)

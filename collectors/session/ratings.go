@@ -72,7 +72,8 @@ func (t *State) message(id uint64) *ratedMessage {
 
 // rememberMessage records a bot message that may be rated later, along with the agent that sent it.
 func (t *State) rememberMessage(e *event.Event, message uint64) {
-	if e.Message == "" || !e.Reviewable && e.Agent.ID == "" {
+	needsRecord := e.Reviewable || e.Agent.ID != ""
+	if e.Message == "" || !needsRecord {
 		return
 	}
 	m := t.message(message)
@@ -91,7 +92,9 @@ func (t *State) rememberMessage(e *event.Event, message uint64) {
 // has no effect.
 func (t *State) rate(f *Fact, message uint64, c *chat, key uint64) {
 	if f.Rating == event.Withdrawn {
-		if m, at, ok := t.ratings.messages.Get(message); !ok || at <= t.clock-t.ratings.window || m.agent.rating() == event.Unrated {
+		m, at, ok := t.ratings.messages.Get(message)
+		isRemembered := ok && at > t.clock-t.ratings.window
+		if !isRemembered || m.agent.rating() == event.Unrated {
 			return
 		}
 	}

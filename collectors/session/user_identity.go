@@ -72,7 +72,10 @@ func (t *State) identify(f *Fact, c *chat) identity {
 	now := p
 	now.device = either(device, p.device)
 	now.browser = either(browser, p.browser)
-	if named && (!known || now != p) {
+	if !named {
+		return w
+	}
+	if !known || now != p {
 		v, _ := t.users.persons.Put(w.key)
 		*v = now
 	}

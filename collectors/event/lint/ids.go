@@ -106,8 +106,11 @@ func classifyID(value string, suspect placeholders) IDProblem {
 	if value == "" {
 		return 0
 	}
-	if strings.IndexByte(value, '{') >= 0 && (strings.Contains(value, "{{") || strings.Contains(value, "${")) {
-		return Template
+	if strings.IndexByte(value, '{') >= 0 { // a single search rules out nearly every ID
+		isTemplate := strings.Contains(value, "{{") || strings.Contains(value, "${")
+		if isTemplate {
+			return Template
+		}
 	}
 	if len(value) > maxPlaceholder {
 		return 0

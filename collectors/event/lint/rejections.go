@@ -126,7 +126,8 @@ func describeJSONKind(payload []byte) string {
 // unique. For example, data.score is a different field in csat.submitted than in evaluation.given.
 func lookupField(k event.Kind, path string) event.Field {
 	all := event.Fields()
-	i := slices.IndexFunc(all, func(f event.Field) bool { return f.Path() == path && (f.On(k) || k == event.None) })
+	fitsKind := func(f event.Field) bool { return f.On(k) || k == event.None }
+	i := slices.IndexFunc(all, func(f event.Field) bool { return f.Path() == path && fitsKind(f) })
 	if i < 0 {
 		panic("BUG: no field " + path)
 	}

@@ -258,7 +258,8 @@ func (m *Map[V]) Restore(r *codec.Reader, get func(*codec.Reader, *V)) {
 	for i := range m.shards {
 		p := &m.shards[i]
 		size := r.Uint()
-		if size > maxSlots || size > 0 && size < minSlots {
+		isTooSmall := size > 0 && size < minSlots
+		if size > maxSlots || isTooSmall {
 			r.Fail()
 			return
 		}
