@@ -185,8 +185,10 @@ func (b *scoreBatch) add(text []byte, at time.Time) (id string, err error) {
 	if invalid, ok := errors.AsType[span.ScoreError](err); ok {
 		return score.ID, b.skip(invalid)
 	}
-	switch hasBot := b.Path.Bot != ""; {
-	case b.Chats.Conn != nil && (score.IsVote || !hasBot):
+	hasBot := b.Path.Bot != ""
+	needsTurn := score.IsVote || !hasBot
+	switch {
+	case b.Chats.Conn != nil && needsTurn:
 		b.needTurn = append(b.needTurn, score.Span)
 	case hasBot:
 		b.complete = append(b.complete, score.Span)

@@ -46,11 +46,13 @@ func (s *server) rejectEvents(decoder *event.Decoder, header map[string][]string
 		}
 		why := event.Reject{Reason: event.Malformed}
 		count := uint64(1)
-		if header == nil && (isBroken || !hasKind(reject.Reason)) {
+		mayHoldSeveralEvents := isBroken || !hasKind(reject.Reason)
+		if header == nil && mayHoldSeveralEvents {
 			count = countEvents(payload)
 		}
 		// In a batch, the payload with the syntax error can hold all remaining events, so its size means nothing.
-		brokenBatch := isBroken && (len(payloads) > 1 || count > 1)
+		isBatch := len(payloads) > 1 || count > 1
+		brokenBatch := isBroken && isBatch
 		switch {
 		case !brokenBatch && isInvalid:
 			why = event.Reject{Reason: reject.Reason, Kind: reject.Kind, Field: reject.Field}

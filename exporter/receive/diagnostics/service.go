@@ -168,7 +168,11 @@ func (s *service) observeStep(step *traces.Step, arrival time.Time) {
 func (s *service) observeKnownScales(step *traces.Step, arrival time.Time) {
 	names := &s.Names.UnknownScale
 	for name, known := range step.Scores() {
-		if known && (slices.Contains(*names, name) || s.checks[tracesummary.UnknownScale] == nil) {
+		if !known {
+			continue
+		}
+		isFirstScore := s.checks[tracesummary.UnknownScale] == nil
+		if isFirstScore || slices.Contains(*names, name) {
 			*names = slices.DeleteFunc(slices.Clone(*names), func(n string) bool { return n == name }) // snapshots share the list
 			s.recordWithDelay(tracesummary.UnknownScale, len(*names) > 0, arrival, 0)
 		}

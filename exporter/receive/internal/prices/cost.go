@@ -15,7 +15,8 @@ type Audio struct{ Input, Output, CacheRead uint64 }
 // call has tokens for which the model has no usable price.
 func (m *Model) Cost(t event.Tokens, audio Audio) (float64, error) {
 	r := m.ratesFor(t.Input)
-	if m.freeOutput && (r.output == nil || r.output.err != nil) {
+	lacksOutputPrice := r.output == nil || r.output.err != nil
+	if m.freeOutput && lacksOutputPrice {
 		r.output = &rate{}
 	}
 	uncached := t.Input - min(t.Input, t.CacheRead+t.CacheWrite)

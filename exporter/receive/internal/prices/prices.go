@@ -141,7 +141,8 @@ func hasFreeOutput(m *Model, fields map[string]jsontext.Value) bool {
 		return true
 	}
 	for field := range fields {
-		if field != inputField && (strings.Contains(field, "cost") || strings.Contains(field, "price")) {
+		isPrice := strings.Contains(field, "cost") || strings.Contains(field, "price")
+		if isPrice && field != inputField {
 			return false
 		}
 	}

@@ -38,8 +38,11 @@ const TooLargeText = "event is too large for JetStream; increase the stream's ma
 // isTooLarge reports whether a message exceeds the size limit of the server or the stream. Retrying
 // such a message is pointless.
 func isTooLarge(err error) bool {
+	if errors.Is(err, nats.ErrMaxPayload) {
+		return true
+	}
 	var reply *api.APIError
-	return errors.Is(err, nats.ErrMaxPayload) || errors.As(err, &reply) && reply.ErrorCode == errCodeTooLarge
+	return errors.As(err, &reply) && reply.ErrorCode == errCodeTooLarge
 }
 
 // isDisconnected reports whether an error comes from a broken connection, and so says nothing about JetStream.

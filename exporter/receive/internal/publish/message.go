@@ -36,11 +36,13 @@ func (p *Publisher) Message(e *event.Event, header map[string][]string, payload 
 func appendPartitionKey(dst []byte, e *event.Event) []byte {
 	var buffer [event.MaxName]byte // avoids an allocation
 	hash := sha256.Sum256(append(buffer[:0], cmp.Or(e.User, e.Chat, e.ID)...))
-	if e.User == "" && (e.Chat == "" || chatIsTraceID(e)) {
+	if e.User == "" && !belongsToChat(e) {
 		return hex.AppendEncode(dst, hash[:1])
 	}
 	return hex.AppendEncode(dst, hash[:8])
 }
+
+func belongsToChat(e *event.Event) bool { return e.Chat != "" && !chatIsTraceID(e) }
 
 // chatIsTraceID reports whether an event was translated from a span and has the span's trace ID as
 // its chat, as agent runs outside a conversation do. The ID of such an event is TRACE/SPAN[/SUFFIX].

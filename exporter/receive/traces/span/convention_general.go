@@ -36,7 +36,10 @@ var (
 // monitoring adds to HTTP requests and database queries.
 func (s *Span) HasIncidentalID() bool {
 	_, attribute := s.Conversation()
-	return IsGenericAttribute(attribute) && (s.httpMethod() != "" || strings.Contains(s.scope, "instrumentation"))
+	if !IsGenericAttribute(attribute) {
+		return false
+	}
+	return s.httpMethod() != "" || strings.Contains(s.scope, "instrumentation")
 }
 
 // IsSessionAttribute reports whether an attribute can identify a visit rather than a conversation.

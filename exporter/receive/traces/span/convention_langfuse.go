@@ -134,5 +134,8 @@ func numbersIn(object string) map[string]float64 {
 
 // IsLangfuseRoot reports whether Langfuse will export no parent of the span.
 func (s *Span) IsLangfuseRoot(hasConversation bool) bool {
-	return s.attrs.flag(langfuseRoot) || hasConversation && s.attrs.flag(langfuseAsRoot)
+	if s.attrs.flag(langfuseRoot) {
+		return true
+	}
+	return hasConversation && s.attrs.flag(langfuseAsRoot)
 }

@@ -195,7 +195,12 @@ func binaryID(traceID, spanID []byte) string {
 // isMetricName reports whether field 1 of a record holds a metric name rather than a trace ID. This
 // detects metrics that were sent to the traces endpoint.
 func isMetricName(id []byte) bool {
-	return len(id) > 0 && len(id) != 16 && len(id) != 32 && !bytes.ContainsFunc(id, func(c rune) bool { return c < ' ' || c > '~' })
+	hasLengthOfID := len(id) == 16 || len(id) == 32
+	if len(id) == 0 || hasLengthOfID {
+		return false
+	}
+	isUnprintable := func(c rune) bool { return c < ' ' || c > '~' }
+	return !bytes.ContainsFunc(id, isUnprintable)
 }
 
 // logRecord decodes an OTLP LogRecord. It returns the record's attributes separately.

@@ -51,7 +51,11 @@ const minAnswerTime = 200 * time.Millisecond
 // MayBeWholeTurn reports whether the span could cover all the work on a user message. A login or a request that only queues the
 // message is too short for that.
 func (s *Step) MayBeWholeTurn() bool {
-	return s.IsRoot() && (s.httpMethod() == "" || s.Duration() >= minAnswerTime)
+	if !s.IsRoot() {
+		return false
+	}
+	isShortRequest := s.httpMethod() != "" && s.Duration() < minAnswerTime
+	return !isShortRequest
 }
 
 // minStreamTime is the duration from which a GET request may have streamed a reply.

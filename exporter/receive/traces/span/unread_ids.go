@@ -32,8 +32,13 @@ var (
 // noteUnreadID remembers the name of a skipped attribute if it looks like an ID. The prefix is put
 // before the name.
 func (s *Span) noteUnreadID(prefix string, name []byte) {
+	n := len(name)
+	if n < len("chatid") {
+		return
+	}
 	// Setting bit 0x20 converts an ASCII letter to lower case.
-	if n := len(name); n < len("chatid") || name[n-2]|0x20 != 'i' || name[n-1]|0x20 != 'd' || len(s.unreadIDs) == maxUnreadIDs {
+	endsWithID := name[n-2]|0x20 == 'i' && name[n-1]|0x20 == 'd'
+	if !endsWithID || len(s.unreadIDs) == maxUnreadIDs {
 		return
 	}
 	subject := name[:len(name)-len("id")]

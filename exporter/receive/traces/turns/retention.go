@@ -123,7 +123,8 @@ func (r *retention) tracesExceedLimit() bool {
 
 // evict drops counted traces until the limits are met, starting with the least useful traces.
 func (a *Assembler) evict(count *Evictions) {
-	for a.withoutTurns.Len() > 0 && (a.withoutTurns.size > a.Limits.WithoutTurns || a.tracesExceedLimit()) {
+	exceedsEitherLimit := func() bool { return a.withoutTurns.size > a.Limits.WithoutTurns || a.tracesExceedLimit() }
+	for a.withoutTurns.Len() > 0 && exceedsEitherLimit() {
 		a.drop(a.withoutTurns.oldest())
 		count.WithoutTurns++
 	}
@@ -159,7 +160,9 @@ func (a *Assembler) IsEmpty() bool {
 // shortens the grace period of complete turns, which is almost harmless and does not count as an
 // eviction. Otherwise, it takes all spans of the trace that has been open the longest.
 func (a *Assembler) takeEarly(count *Evictions) (roots []*node) {
-	if next := a.deadlines[0].due; a.inGracePeriod > a.Limits.InGracePeriod || next <= a.now+int64(GracePeriod-minGracePeriod) {
+	next := a.deadlines[0].due
+	isDueSoon := next <= a.now+int64(GracePeriod-minGracePeriod)
+	if a.inGracePeriod > a.Limits.InGracePeriod || isDueSoon {
 		return a.dueRoots(next)
 	}
 	for _, e := range a.open.oldest().spans.entries {

@@ -81,7 +81,8 @@ func (t *Turn) tally(n *node, before *progress) {
 		return
 	}
 	isNextCall := t.lastCallEnd != before.lastCallEnd
-	if t.wantsTool && (isNextCall || !before.wantsTool) {
+	isSameRequest := before.wantsTool && !isNextCall
+	if t.wantsTool && !isSameRequest {
 		t.totals.requests++
 	}
 	// If a response does not show its request, the tool's result in the next input does.

@@ -113,7 +113,8 @@ func (t *Turn) proceed(n *node, out *Completed) {
 // have produced the reply than the turn's spans so far.
 func (t *Turn) accompany(n *node, out *Completed) {
 	rank := n.replyRank()
-	endsBeforeMessage := n.End() < t.start && (t.exchange == nil || t.exchange.lateAnswer)
+	messageIsCounted := t.exchange == nil || t.exchange.lateAnswer
+	endsBeforeMessage := messageIsCounted && n.End() < t.start
 	if t.voice || endsBeforeMessage || slices.Compare(rank[:], t.rank[:]) <= 0 {
 		t.include(n)
 		return
