@@ -126,7 +126,11 @@ func (s *Source) Ensure(ctx context.Context, at stream.Position) error {
 }
 
 func (s *Source) mayCreate(at stream.Position) bool {
-	return s.opts.Create != nil && (at.Created.IsZero() || s.opts.Recreate)
+	if s.opts.Create == nil {
+		return false
+	}
+	isFirstStart := at.Created.IsZero()
+	return isFirstStart || s.opts.Recreate
 }
 
 func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info, err error) {

@@ -40,8 +40,11 @@ func (e *expiry) lacks(k *collectors.KPI, s timetext.TimeRange, window, visits t
 	if isRolling(k) {
 		s.From = s.To.Add(-time.Nanosecond) // the value is read at the end
 	}
-	if e.filled != nil && (!s.From.Before(e.filled.To) || !s.To.After(e.filled.From)) {
-		return false
+	if e.filled != nil {
+		overlaps := s.From.Before(e.filled.To) && s.To.After(e.filled.From)
+		if !overlaps {
+			return false
+		}
 	}
 	if isRolling(k) {
 		s.From = s.To.Add(-window)

@@ -80,7 +80,8 @@ func boundaryAt(t time.Time) int64 { return max(0, int64(t.Sub(epoch))) }
 // the replay advances to that time.
 func (l *ledger) snapshotUntil(next int64) {
 	for _, boundary := range l.boundaries[len(l.snapshots):] {
-		if boundary > next || boundary == next && !l.startsIncluded {
+		awaitsEventsAtBoundary := boundary == next && !l.startsIncluded
+		if boundary > next || awaitsEventsAtBoundary {
 			break
 		}
 		l.snapshots = append(l.snapshots, l.readBefore(boundary))

@@ -81,7 +81,10 @@ func (r *Report) moneySaved() Table {
 	chats := r.totals(collectors.ChatsWithoutRecontact)[""]
 	costs := r.totals(collectors.Cost)
 	own := r.value.Currency
-	showsOnlyZeros := func(v periodValues) bool { return v[1] == 0 && (missing || v[0] == 0) }
+	showsOnlyZeros := func(v periodValues) bool {
+		showsPrevious := !missing && v[0] != 0
+		return v[1] == 0 && !showsPrevious
+	}
 	maps.DeleteFunc(costs, func(_ string, v periodValues) bool { return showsOnlyZeros(v) })
 	currencies := slices.Sorted(maps.Keys(costs))
 	foreign := slices.DeleteFunc(slices.Clone(currencies), func(c string) bool { return c == own })

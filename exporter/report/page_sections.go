@@ -81,7 +81,8 @@ func (b *pageBuilder) sections() (list []section) {
 	for _, m := range b.catalog {
 		kpis := kpisOfModule(b.kpis, m.Title)
 		hasTable := slices.ContainsFunc(b.Tables, func(t Table) bool { return t.Module == m.Title })
-		if (len(kpis) > 0 || hasTable) && !b.isEmptyModule(m.Title) {
+		hasContent := len(kpis) > 0 || hasTable
+		if hasContent && !b.isEmptyModule(m.Title) {
 			list = append(list, b.section(m.Title, kpis))
 		}
 	}
@@ -111,7 +112,8 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 			continue
 		}
 		// The note of a table that may be truncated must stay visible, unless the table gets its own notes about its ranking.
-		if t.Note != "" && (t.WorstFirst || len(t.Rows) < maxTableRows) {
+		mustShowNote := len(t.Rows) >= maxTableRows && !t.WorstFirst
+		if t.Note != "" && !mustShowNote {
 			if !slices.ContainsFunc(s.Definitions, func(d definition) bool { return d.Text == t.Note }) {
 				s.Definitions = append(s.Definitions, definition{t.Title, t.Note})
 			}

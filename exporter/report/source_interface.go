@@ -171,8 +171,10 @@ func (result *Result) gap(s timetext.TimeRange) (gap timetext.TimeRange, ok bool
 		endless := gap.To.IsZero()
 		opensBefore := i == 0 || !gap.From.After(s.From)
 		closesAfter := endless || !gap.To.Before(s.To)
-		hidesStart := opensBefore && (endless || gap.To.Sub(s.From) > gapTolerance(s))
-		hidesEnd := closesAfter && s.To.Sub(gap.From) > gapTolerance(s)
+		closesLate := endless || gap.To.Sub(s.From) > gapTolerance(s)
+		hidesStart := opensBefore && closesLate
+		opensEarly := s.To.Sub(gap.From) > gapTolerance(s)
+		hidesEnd := closesAfter && opensEarly
 		if hidesStart || hidesEnd {
 			return gap, true
 		}

@@ -43,5 +43,9 @@ func NewApplied(m *Message, count uint64) Applied {
 // Is reports whether m is the applied message. It compares only the stored time and the payload
 // hash, so the caller must make sure that the sequence numbers are equal.
 func (a Applied) Is(m *Message) bool {
-	return a.Time == m.Time && (a.Hash == 0 || a.Hash == xxhash.Sum64(m.Data))
+	if a.Time != m.Time {
+		return false
+	}
+	hashIsUnknown := a.Hash == 0
+	return hashIsUnknown || a.Hash == xxhash.Sum64(m.Data)
 }

@@ -216,7 +216,8 @@ func (s *scanner) digits(limit int) (value, width int) {
 
 func (s *scanner) dateComplete() bool {
 	hasMonthName := s.month != 0 && !s.mar
-	return s.numbers == 3 || s.numbers == 2 && hasMonthName
+	hasNamedDate := s.numbers == 2 && hasMonthName
+	return s.numbers == 3 || hasNamedDate
 }
 
 // number consumes a number of the date, a whole date such as 20261112, or the time of day.

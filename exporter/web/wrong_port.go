@@ -14,7 +14,8 @@ import (
 func pointToReceiver(mux *http.ServeMux, receiver *url.URL) http.Handler {
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		mux.ServeHTTP(w, r)
-		if (r.Method == http.MethodPost || r.Method == http.MethodPut) && r.Pattern == "" { // ServeMux sets the pattern if a route matches
+		sendsData := r.Method == http.MethodPost || r.Method == http.MethodPut
+		if sendsData && r.Pattern == "" { // ServeMux sets the pattern if a route matches
 			//nolint:gosec // ServeMux has already set the content type to plain text
 			fmt.Fprintf(w, "this port serves metrics and does not accept events or traces; send them to %s; "+
 				"see deploy/docs/how-to/send-events-http.md\n", describeReceiver(receiver, r))
