@@ -104,7 +104,8 @@ func Load(file io.Reader) (Config, rules.Warnings, error) {
 		return c, nil, err
 	}
 	var w rules.Warnings
-	if err = rules.Decode(string(b), &c, &w); err == nil {
+	err = rules.Decode(string(b), &c, &w)
+	if err == nil {
 		err = cmp.Or(c.Value.check(), c.Rules.Check(&w))
 	}
 	if err != nil {

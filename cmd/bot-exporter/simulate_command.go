@@ -70,8 +70,9 @@ func simulateCommand(app *kingpin.Application) (string, cli.Command) {
 		if rateSet {
 			err = cli.CheckPositive("rate", pace.Rate)
 		}
-		if err = errors.Join(err, cli.CheckPositive("speed", pace.Speed), cli.CheckPositive("chats-per-hour", sim.ChatsPerHour),
-			checkOutages(sim, rateSet)); err != nil {
+		err = errors.Join(err, cli.CheckPositive("speed", pace.Speed), cli.CheckPositive("chats-per-hour", sim.ChatsPerHour),
+			checkOutages(sim, rateSet))
+		if err != nil {
 			return 2, err
 		}
 		source, err := broker.SourceOptions()

@@ -44,7 +44,8 @@ func Parse(text []byte) (*yaml.Node, error) {
 	err := d.Decode(&file)
 	for err == nil {
 		var extra yaml.Node
-		if err = d.Decode(&extra); err == nil && extra.Content[0].ShortTag() != "!!null" {
+		err = d.Decode(&extra)
+		if err == nil && extra.Content[0].ShortTag() != "!!null" {
 			return nil, fmt.Errorf("line %d begins another YAML document; remove the --- separator or the extra document",
 				extra.Content[0].Line)
 		}

@@ -67,7 +67,8 @@ func (m *model) successfulCall(d rng, took int64) event.Event {
 		e.FirstChunk = uint64(first)
 		t.Output = 1 + uint64(m.speed*float64(took-first)/float64(second))
 		t.Input = 700 + uint64(900*math.Exp(0.6*d.NormFloat64()))
-		switch instructions := t.Input * 6 / 10; d.pickOfThree(0.6, 0.1) { // the system prompt repeats, so it is often cached
+		instructions := t.Input * 6 / 10
+		switch d.pickOfThree(0.6, 0.1) { // the system prompt repeats, so it is often cached
 		case 0:
 			t.CacheRead = instructions
 		case 1:

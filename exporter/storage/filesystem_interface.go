@@ -65,11 +65,13 @@ func writeAtomically(fsys FS, dir, path string, fill func(io.Writer) error) (lef
 	if err != nil {
 		return remove(fsys, discard), err
 	}
-	if err = fill(f); err == nil {
+	err = fill(f)
+	if err == nil {
 		err = f.Sync()
 	}
-	if e := f.Close(); err == nil {
-		err = e
+	closeErr := f.Close()
+	if err == nil {
+		err = closeErr
 	}
 	if err == nil {
 		discard = append(discard, path) // a rename that reports failure may have taken effect

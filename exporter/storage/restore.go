@@ -36,7 +36,8 @@ func Restore(dir, name string, from io.Reader, skipped func(error)) (string, err
 		return "", fmt.Errorf("failed to restore checkpoint: %w", err)
 	}
 	created := ""
-	if err = switchKey(dir, c.KeyID, key); err == nil {
+	err = switchKey(dir, c.KeyID, key)
+	if err == nil {
 		err = s.restoreDays(backup.days, skipped)
 	}
 	if err == nil {

@@ -49,7 +49,8 @@ func PublishSimulated(ctx context.Context, sim *simulate.Simulator, pace simulat
 		}
 		return nil
 	})
-	if err = IgnoreCanceled(ctx, err); err == nil {
+	err = IgnoreCanceled(ctx, err)
+	if err == nil {
 		err = flush()
 	}
 	if err != nil {

@@ -45,7 +45,8 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		defer r.close()
 		if *debug != "" {
-			switch end, err := serveProfiles(*debug, log.Logger, &atomic.Pointer[exporter.Engine]{}); {
+			end, err := serveProfiles(*debug, log.Logger, &atomic.Pointer[exporter.Engine]{})
+			switch {
 			case err == nil:
 				defer end()
 			case cli.Inherited("BOT_EXPORTER_DEBUG_LISTEN_ADDRESS", *debug):

@@ -202,7 +202,8 @@ func (e *Server) run(ctx context.Context, opts *server.Options) error {
 	s.Start()
 	for ready := false; err == nil && !ready; {
 		ready = s.ReadyForConnections(100 * time.Millisecond)
-		if err = adapter.fatalError(); err == nil && !ready {
+		err = adapter.fatalError()
+		if err == nil && !ready {
 			err = ctx.Err()
 		}
 	}

@@ -88,7 +88,8 @@ func NewBlockWriter(dir string, target []Label, native bool) (*BlockWriter, erro
 // running Prometheus removes the source blocks one by one.
 func retryIfBlockRemoved(read func() error) (err error) {
 	for range 20 {
-		if err = read(); !errors.Is(err, fs.ErrNotExist) {
+		err = read()
+		if !errors.Is(err, fs.ErrNotExist) {
 			return err
 		}
 	}

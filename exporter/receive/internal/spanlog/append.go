@@ -124,7 +124,8 @@ func (s *Store) ensureStream(ctx context.Context) (subject string, err error) {
 	}
 	subject, err = s.findStream(ctx)
 	if errors.Is(err, stream.ErrNoStream) {
-		if err = s.createStream(ctx); err == nil {
+		err = s.createStream(ctx)
+		if err == nil {
 			subject, err = s.findStream(ctx)
 		}
 	}

@@ -55,9 +55,10 @@ func (e *election) awaitStream(ctx context.Context) {
 	for ctx.Err() == nil {
 		subject, err := e.findStream(ctx)
 		if err == nil {
-			if err = e.prepare(subject); err == nil {
-				return
-			}
+			err = e.prepare(subject)
+		}
+		if err == nil {
+			return
 		}
 		e.host.Log.Debug("the span stream is not available", "stream", e.stream.Name, "err", err)
 		var retry <-chan time.Time

@@ -268,7 +268,8 @@ func (r *spanReader) tick(ctx context.Context) (behind bool, err error) {
 		return behind, err
 	}
 	r.done = max(r.done, last.Done)
-	if err = r.marks.append(ctx, mark{Done: r.done, From: r.points.from()}, last); errors.Is(err, errMarkOutdated) {
+	err = r.marks.append(ctx, mark{Done: r.done, From: r.points.from()}, last)
+	if errors.Is(err, errMarkOutdated) {
 		return false, nil
 	}
 	if errors.Is(err, &api.APIError{ErrorCode: errCodeStoreFailed}) {

@@ -87,11 +87,15 @@ func (d *Decoder) eachInJSON(in io.Reader, names listKeys, each func(record json
 		case sameName(name, names[level]):
 			if kind == '[' {
 				_, err = reader.ReadToken()
-			} else if err = reader.SkipValue(); err == nil && kind != 'n' {
-				err = malformed("invalid OTLP request: %s must be an array", name)
+			} else {
+				err = reader.SkipValue()
+				if err == nil && kind != 'n' {
+					err = malformed("invalid OTLP request: %s must be an array", name)
+				}
 			}
 		case level == 0:
-			if err = Misrouted(name); err == nil {
+			err = Misrouted(name)
+			if err == nil {
 				err = reader.SkipValue()
 			}
 		case level == 1 && name == "resource":
