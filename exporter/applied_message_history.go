@@ -44,8 +44,10 @@ func (h *appliedHistory) add(a stream.Applied) {
 	}
 	h.count = a.Count
 	h.recent[a.Count%historyRecent] = a
-	for level, n := 0, a.Count; level < historyLevels && n%historyRecent == 0; level, n = level+1, n/2 {
+	n := a.Count
+	for level := 0; level < historyLevels && n%historyRecent == 0; level++ {
 		h.older[level] = [2]stream.Applied{h.older[level][1], a}
+		n /= 2
 	}
 }
 

@@ -221,7 +221,8 @@ func putUser(w *codec.Writer, u *user) {
 }
 
 func (t *State) getUser(r *codec.Reader, u *user) {
-	a, b := r.Word(), r.Word()
+	a := r.Word()
+	b := r.Word()
 	*u = user{uint32(a), packedHour(a >> 32), packedHour(b), packedHour(b >> 32)}
 	if r.Version < 3 {
 		*u = u.fromV1()

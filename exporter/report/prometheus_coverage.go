@@ -44,8 +44,11 @@ func (p *Prometheus) sampledSpans(ctx context.Context, s timetext.TimeRange, ste
 	if err != nil {
 		return nil, err
 	}
-	for end, at := s.To, s.To.Add(-(s.Length()+step-1)/step*step); !at.After(end); at = at.Add(maxQueryRange/step*step + step) {
-		last := at.Add(maxQueryRange / step * step)
+	end := s.To
+	length := (s.Length() + step - 1) / step * step // rounded up to whole steps
+	queryLength := maxQueryRange / step * step      // rounded down to whole steps
+	for at := end.Add(-length); !at.After(end); at = at.Add(queryLength + step) {
+		last := at.Add(queryLength)
 		if last.After(end) {
 			last = end
 		}

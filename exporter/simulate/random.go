@@ -82,7 +82,8 @@ func (s *idGenerator) idFor(n uint64) string {
 		n ^= n >> (bits / 2)
 	}
 	var b [14]byte
-	b[0], b[1] = s.prefix, '-'
+	b[0] = s.prefix
+	b[1] = '-'
 	for i := range s.chars {
 		b[2+i] = "0123456789abcdefghjkmnpqrstvwxyz"[n>>(5*i)&31]
 	}

@@ -74,7 +74,8 @@ func Pad(ranges []timetext.TimeRange, leadIn, tail time.Duration, end time.Time)
 // reached within.From. It returns the zero time if there is no match.
 func Search(ctx context.Context, within timetext.TimeRange, quiet time.Duration,
 	scan func(context.Context, timetext.TimeRange) (time.Time, error)) (found time.Time, err error) {
-	for to, step := within.To, time.Hour; to.After(within.From); step *= 2 {
+	to := within.To
+	for step := time.Hour; to.After(within.From); step *= 2 {
 		from := to.Add(-step)
 		if !found.IsZero() {
 			from = found.Add(-quiet)

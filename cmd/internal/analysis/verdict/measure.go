@@ -165,9 +165,12 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 			sum += x
 			total += y
 			old[s.stratum] += y
-			for j, last := s.stratum, -1; j != last; j, last = st.parent[j], j {
+			for j := s.stratum; ; j = st.parent[j] {
 				numerators[j] += x
 				denominators[j] += y
+				if st.parent[j] == j { // the outermost stratum is its own parent
+					break
+				}
 			}
 		}
 	}

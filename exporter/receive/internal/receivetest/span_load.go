@@ -74,7 +74,9 @@ func (l SpanLoad) Request(n int) []byte {
 		}
 	}
 	for i := 0; len(list.Spans) < 100; i++ {
-		if of, id := l.Turns+i%l.PlainTraces, byte(1+i/l.PlainTraces); id == 1 {
+		of := l.Turns + i%l.PlainTraces
+		id := byte(1 + i/l.PlainTraces)
+		if id == 1 {
 			server(of, "GET", "/orders")
 		} else {
 			span(of, id, 1, "SELECT orders", text("db.system.name", "postgresql"), text("db.query.text", "SELECT * FROM orders WHERE id = $1"))

@@ -89,7 +89,8 @@ func (u *unpacker) nextMessage() (Row, error) {
 	text := u.rest[label[1]:]
 	u.rest = ""
 	if next := speakerLabel.FindStringIndex(text); next != nil {
-		text, u.rest = text[:next[0]], text[next[0]:]
+		u.rest = text[next[0]:]
+		text = text[:next[0]]
 	}
 	u.position++
 	u.json.addText("role", speaker)
