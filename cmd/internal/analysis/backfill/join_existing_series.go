@@ -142,6 +142,10 @@ func earliestSample(d *metric.Def, first map[uint64]sample) int64 {
 // Prometheus scrapes the initial 0 of a series.
 const firstScrapeDelay = int64(2 * time.Minute / time.Millisecond)
 
+// maxRoundingError is how far the first value of a series in Prometheus may exceed the backfilled
+// value of the same events. Release 0.1.0 rounded the cost of each LLM call to millionths.
+const maxRoundingError = 0.001
+
 // computeJoin decides where a backfilled series must end, and how far its values must be shifted,
 // to continue into the samples that Prometheus has. It also returns the first step at which the
 // series exists. Call it for each series in order, because the reader is sequential.
@@ -166,7 +170,8 @@ func (r *familyReader) computeJoin(series int, times []int64, next continuation,
 		if v := math.Float64frombits(words[r.parts-1]); v > 0 && !risen {
 			risen = true
 			risesAtStart := from == first || from == first-1
-			if !j.gauge && risesAtStart && 0 < value && value <= v {
+			isFirstRise := 0 < value && value <= v+maxRoundingError
+			if !j.gauge && risesAtStart && isFirstRise {
 				j.zerosEnd = times[from]
 			}
 		}

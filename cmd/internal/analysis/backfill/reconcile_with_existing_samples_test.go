@@ -176,7 +176,10 @@ func TestZerosAreAddedIfASeriesStartsWithItsFirstRise(t *testing.T) {
 		minute int // of the first sample in Prometheus
 		value  float64
 		want   int64
-	}{{4, 1, 0}, {5, 1, times[5]}, {6, 1, times[5]}, {7, 1, 0}, {5, 0, 0}, {5, 2, 0}} {
+	}{
+		{4, 1, 0}, {5, 1, times[5]}, {6, 1, times[5]}, {7, 1, 0}, {5, 0, 0}, {5, 2, 0},
+		{5, 1.000001, times[5]}, {5, 1.01, 0}, // an older release may have rounded the value up
+	} {
 		next := continuation{at: times[c.minute], seriesStart: times[c.minute], values: []float64{c.value}}
 		j, _, err := h.newFamilyReader(0).computeJoin(0, times, next, true)
 		require.NoError(t, err)
