@@ -151,6 +151,11 @@ func testUpgrade(t *testing.T, program, released string) {
 		return len(upgraded.query(t, "query", query)) == len(all)
 	})
 	end := time.Now().Add(minQueryStep).Truncate(minQueryStep) // align with the query step, or the last samples are missed
+	// Prometheus would extrapolate from the last scrape to an end in the future, which distorts small changes between periods.
+	upgraded.Until("each exporter was scraped at the end", func() bool {
+		query := fmt.Sprintf("timestamp(%s) >= %d", self.AppliedSequence.Name, end.Unix())
+		return len(upgraded.query(t, "query", query)) == len(all)
+	})
 	counters := `label_replace({__name__=~"bot_.+_(total|count|sum|bucket)",__name__!~"bot_exporter_.+"}, "of", "$1", "__name__", "(.+)")`
 	live := fmt.Sprintf("(%s)[%ds:1s]", counters, int(end.Sub(now).Seconds()))
 	require.Greater(t, len(upgraded.results(t, "count_over_time("+live+") > 1", end)), 1000)
@@ -175,12 +180,20 @@ func testUpgrade(t *testing.T, program, released string) {
 	}
 	jobs, today := []string{"one", "replicas", "partitions"}, now.In(location)
 	yesterday := today.AddDate(0, 0, -1).Format(time.DateOnly)
+	// The reference servers are read at their last sample. Prometheus would extrapolate to a later
+	// time, and thereby count the first event of a young series twice.
+	periods := []struct{ from, to, referenceTo string }{
+		{yesterday, yesterday, yesterday},
+		{today.Format(time.DateOnly), end.Format(time.RFC3339), now.Format(time.RFC3339)},
+	}
 	var reports []func(string)
 	for _, job := range jobs {
-		for from, to := range map[string]string{yesterday: yesterday, today.Format(time.DateOnly): end.Format(time.RFC3339)} {
-			was, is := report(was, job, from, to), report(is, job, from, to)
+		for _, p := range periods {
+			was := report(was, job, p.from, p.referenceTo)
+			is := report(is, job, p.from, p.referenceTo)
 			reports = append(reports, func(when string) {
-				require.Greater(t, assertBetweenReleases(t, job+", report since "+from+", "+when, was, is, report(upgraded, job, from, to)), 50)
+				got := report(upgraded, job, p.from, p.to)
+				require.Greater(t, assertBetweenReleases(t, job+", report since "+p.from+", "+when, was, is, got), 50)
 			})
 		}
 	}
@@ -213,6 +226,8 @@ func testUpgrade(t *testing.T, program, released string) {
 	// range must be longer.
 	theDay := dashboards.View{Range: length + end.Sub(now), Step: minQueryStep, Compare: length + end.Sub(now)}
 	known := dashboards.View{Range: length, Step: minQueryStep, Compare: length}
+	knownHour := dashboards.View{Range: time.Hour + time.Second}
+	theHour := dashboards.View{Range: knownHour.Range + end.Sub(now)}
 	for _, job := range jobs {
 		cfg := dashboards.Defaults()
 		cfg.Selector = `job="` + job + `"`
@@ -257,14 +272,17 @@ func testUpgrade(t *testing.T, program, released string) {
 						start = before.Add(-length)
 					}
 					ask("the day before, "+*panel.Title, q.Expr, start, theDayBefore, theDayBefore, start)
-					last := now
-					// If the query does not depend on the selected range, evaluate it at the same
-					// time in all three servers.
-					if known.Fill(q.Expr) == theDay.Fill(q.Expr) {
-						last = end
+					if !*q.Instant {
+						continue
 					}
-					if *q.Instant {
-						ask("the day of the upgrade, "+*panel.Title, q.Expr, end, theDay, known, last)
+					what := "the day of the upgrade, " + *panel.Title
+					switch {
+					case known.Fill(q.Expr) != theDay.Fill(q.Expr): // the query depends on the selected range
+						ask(what, q.Expr, end, theDay, known, now)
+					case strings.Contains(q.Expr, "[1h])"): // the last hour must start at a sample too
+						ask(what, strings.ReplaceAll(q.Expr, "[1h])", "[$__range])"), end, theHour, knownHour, now)
+					default:
+						ask(what, q.Expr, end, theDay, known, end)
 					}
 				}
 			}
