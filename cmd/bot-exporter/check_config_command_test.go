@@ -69,6 +69,19 @@ func TestCheckConfigSuggestsTheFlagForAFileArgument(t *testing.T) {
 	require.Equal(t, "! bot-exporter: unexpected 4.yml; did you mean --config.file=4.yml?\nexit code 2\n", transcript(t, "check-config 4.yml"))
 }
 
+func TestCheckConfigOnlyWarnsAboutAnUnusableFileFromTheEnvironment(t *testing.T) {
+	t.Chdir(t.TempDir())
+	t.Setenv("BOT_EXPORTER_RECEIVE_TOKENS_FILE", "secret")
+
+	code, _, errOut := runCommand(t, "", "check-config")
+	require.Equal(t, 0, code)
+	require.Equal(t, "bot-exporter: warning: the receiver would fail to start with the file that BOT_EXPORTER_RECEIVE_TOKENS_FILE points to: "+
+		"read token file: open secret: no such file or directory\n", errOut)
+
+	code, _, _ = runCommand(t, "", "check-config", "--receive.tokens-file=other")
+	require.Equal(t, 2, code, "an unreadable file on the command line must be an error")
+}
+
 // If a flag of the serve command is written into the configuration file but is not a setting, the
 // error must say that it is a flag.
 func TestConfigurationErrorsRecognizeEveryFlag(t *testing.T) {

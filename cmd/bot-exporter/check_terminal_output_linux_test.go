@@ -53,3 +53,13 @@ func TestCheckErasesTheProgressBarBeforeEachLine(t *testing.T) {
 	require.Contains(t, string(shown), "\r\x1b[Kline 1: ")
 	require.Contains(t, string(shown), "\r\x1b[K1 event, 1 rejected, 0 hints")
 }
+
+func TestBackupIsNotWrittenToATerminal(t *testing.T) {
+	_, terminal := openTerminal(t)
+	defer terminal.Close()
+	var errOut strings.Builder
+	code := run(t.Context(), []string{"checkpoint", "backup", "--storage.path=" + t.TempDir()}, nil, terminal, &errOut)
+	require.Equal(t, 2, code)
+	require.Equal(t, "bot-exporter: cannot write a backup to a terminal; redirect the output with > backup.tar, and run kubectl exec or "+
+		"docker exec without -t\n", errOut.String())
+}

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"context"
 	"encoding/json"
 	"os"
 	"strings"
@@ -52,6 +53,39 @@ func TestSimulatePublishesOnlyToTheSelectedStream(t *testing.T) {
 		require.NoError(t, err)
 		require.Equal(t, messages, info.State.Msgs, name)
 	}
+}
+
+// The server chooses the stream of a partition, so the stream's name need not match --nats.stream.
+func TestSimulateFillsAThirdWildcardWithThePartitionKey(t *testing.T) {
+	url, nc := startBroker(t)
+	js, err := nc.JetStream()
+	require.NoError(t, err)
+	_, err = js.AddStream(&nats.StreamConfig{Name: "KEYED", Subjects: []string{"keyed.*.*.*"}})
+	require.NoError(t, err)
+
+	code, _, text := runCommand(t, "", "simulate", "--nats.url="+url, "--events=3", "--rate=10000", "--nats.subjects=keyed.*.*.*")
+
+	require.Equal(t, 0, code, text)
+	info, err := js.StreamInfo("KEYED")
+	require.NoError(t, err)
+	require.EqualValues(t, 3, info.State.Msgs)
+}
+
+// interruptingOutput interrupts a command as soon as the command prints something.
+type interruptingOutput struct{ interrupt func() }
+
+func (o interruptingOutput) Write(p []byte) (int, error) {
+	o.interrupt()
+	return len(p), nil
+}
+
+func TestSimulateWithoutALimitPrintsEventsUntilItIsInterrupted(t *testing.T) {
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	var errOut strings.Builder
+	code := run(ctx, []string{"simulate", "--output=-", "--start=2026-03-02T12:00:00Z"}, nil, interruptingOutput{cancel}, &errOut)
+	require.Equal(t, 0, code, errOut.String())
+	require.ErrorIs(t, ctx.Err(), context.Canceled, "the command must print events")
 }
 
 // With --rate, the simulate command prints events until it has printed as many as --events says, or
