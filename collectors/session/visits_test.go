@@ -62,8 +62,9 @@ func TestVisitsInAnHourThatSpansMidnightGetTheRightDate(t *testing.T) {
 	cfg.Location = time.FixedZone("IST", 330*60) // midnight is 9h30m after the start
 	for _, cohort := range []Cohort{CohortReturning, CohortRequestedHandover} {
 		checkScripts(t, cfg, visitsOf(cohort), map[string]scriptCase{
-			"before midnight": {"ask 9h29m handover 2h handover", ">2, 2>3"},
-			"after midnight":  {"ask 9h30m handover 2h handover 24h handover", ">3, 3>4"},
+			"before midnight":      {"ask 9h29m handover 2h handover", ">2, 2>3"},
+			"after midnight":       {"ask 9h30m handover 2h handover 24h handover", ">3, 3>4"},
+			"device becomes known": {"ask 9h30m handover 1m ask-on-phone 2h handover 24h handover", ">3, 3>4"},
 		})
 	}
 	checkScripts(t, cfg, visitsOf(CohortReturning), map[string]scriptCase{

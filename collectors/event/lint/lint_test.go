@@ -43,6 +43,7 @@ func TestFindingsExplainEnvelopeAndSyntaxErrors(t *testing.T) {
 			`missing_field: data is absent, and data_base64 is ignored because datacontenttype is "text/plain"; datacontenttype must be a JSON media type`},
 		eventPrefix + `chat.ended","data_base64":"eyJib3QiOiJiIn0=","data":{"bot":"b","channel":"web","chat":"c","resolvd":true}}`: {
 			"hint: data.resolvd is unknown and ignored; did you mean resolved?"},
+		eventPrefix + `chat.ended","data_base64":"?"}`:                {`invalid_value: data_base64 is "?"; it must be a JSON object encoded in standard base64`},
 		eventPrefix + `chat.ended","data_base64":"eyJib3QiOiJiIn0="}`: {"missing_field: data.channel is absent"},
 		eventPrefix + `chat.ended","data":{"bot":"b",` + "\n" + `"channel":}}`: {
 			"malformed: the payload is not valid JSON at line 2, column 11: "},
