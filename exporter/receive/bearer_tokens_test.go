@@ -100,6 +100,15 @@ func TestFileWithoutTokensStartsTheReceiverButAuthenticatesNobody(t *testing.T) 
 	}
 }
 
+func TestEmptiedTokenFileCausesAWarning(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "tokens")
+	writeLines(t, path, strongToken)
+	r := newReceiver(t, Config{Tokens: path})
+	writeLines(t, path)
+	require.Equal(t, []string{"Token file: the file is empty or unreadable, so the receiver rejects all events. Check that the file " +
+		"exists, is readable and has one token per line"}, r.Handler.(*Receiver).Warnings())
+}
+
 func TestHeadingsAreIgnoredInAnyLayout(t *testing.T) {
 	for name, text := range map[string]string{
 		"CRLF":                "Staging:\r\n; shop\r\nTOKEN\r\n",

@@ -29,6 +29,7 @@ func TestTurnIsAttributedToTheEndUser(t *testing.T) {
 		"chat=7 user=42":  {"metadata": `{"end_user_id":null,"user_id":42,"conversationId":7}`},
 		"chat=c user=ü":   {"mlflow.spanType": `"CHAIN"`, "session.id": `"c"`, "user.id": `"\u00fc"`},
 		"chat=d user=d":   {"mlflow.spanType": `"CHAIN"`, "session.id": `"d"`, "user.id": "null"},
+		"chat=e user=e":   {"mlflow.spanType": `"CHAIN"`, "session.id": `"e"`, "user.id": `" "`},
 	} {
 		turn := testSpan{"s/1", 0, 9, spantest.Merged(attrs, attrMap{"gen_ai.operation.name": "chat"})}
 		_, events := replayWithEvents(t, []recorded{{0, packedPath, span.Pack((&pipeline{}).spans(shop, turn))}}, 2*turns.GracePeriod)

@@ -24,6 +24,7 @@ func TestEveryReasonForNoEventIsExplained(t *testing.T) {
 		{{"b/6", 0, 9, attrMap{"gen_ai.operation.name": "ponder", "gen_ai.request.model": "m"}}},
 		{{"c/7", 0, 9, attrMap{"gen_ai.operation.name": "create_agent"}}},
 		{{"d/8", 0, 9, attrMap{"gen_ai.request.model": "m"}}},
+		{{"g/11", 0, 9, attrMap{"gen_ai.tool.name": "search", "name": "approve"}}},
 		{{"http/9", 0, 9, attrMap{}}},
 		{{"e/", 0, 9, chat}},
 		{{"f/10", 0, 9, attrMap{"gen_ai.operation.name": "invoke_agent", "gen_ai.agent.name": "clerk", "gen_ai.usage.input_tokens": 7}}},
@@ -52,6 +53,8 @@ func TestEveryReasonForNoEventIsExplained(t *testing.T) {
 		"http":  "ignored because the span has no attribute that identifies its operation, such as gen_ai.operation.name",
 		"e":     `span "ask": missing_field: id is ""; it must be a string of 1 to 128 bytes, not blank`,
 		"f":     "",
+		"g": "ignored because the span names a tool in gen_ai.tool.name but has no operation; if it is the tool call itself, set " +
+			"gen_ai.operation.name to execute_tool",
 	}, fates)
 	require.Equal(t, []string{
 		"inner 08:00:00.008 llm.called duration=0.007 model=m provider=unknown id=2020/32",
@@ -111,6 +114,12 @@ func TestSavedFilesMayMixSignalsAndErrorsNameTheLine(t *testing.T) {
 			require.Equal(t, 1, n)
 		})
 	}
+}
+
+func TestTruncatedProtobufFileIsReportedWithoutALine(t *testing.T) {
+	saved := spantest.Request(shop, testSpan{"sdk/1", 0, 9, attrMap{"gen_ai.operation.name": "chat"}})
+	err := Explain(saved[:len(saved)-1], event.Config{}, func(Explanation) {})
+	require.EqualError(t, err, "the file is cut off or is not an OTLP trace file in protobuf: unexpected EOF")
 }
 
 func TestExplainShowsTheMessagesOfATurn(t *testing.T) {

@@ -249,3 +249,10 @@ func TestEvaluationsFindTheirTurnByResponseID(t *testing.T) {
 	j.chats.Complete(j.now, turns.HandoverToolMatcher(nil))
 	require.True(t, j.chats.IsEmpty(), "responses must expire with their turns")
 }
+
+func TestResponseIDOfSeveralBotsIdentifiesNoTurn(t *testing.T) {
+	j := &judgments{T: t, chats: turns.NewAssembler()}
+	j.send("shop", "app", answer("c", "r1"))
+	j.send("bank", "app", answer("b", "r1"))
+	require.Empty(t, j.send("feedback-api", "app", judged("user_feedback", 0, attrMap{"gen_ai.response.id": "r1"})))
+}

@@ -29,6 +29,8 @@ func TestCustomAttributeNames(t *testing.T) {
 		"absent":                 {[]string{"gen_ai.conversation.id", "c"}, [2]string{"c", "gen_ai.conversation.id"}},
 		"blank":                  {[]string{"app.ticket", " ", "session.id", "c"}, [2]string{"c", "session.id"}},
 		"member of JSON":         {[]string{"metadata", `{"case": {"number": 7}}`}, [2]string{"7", "metadata.case.number"}},
+		"string in JSON":         {[]string{"metadata", `{"case": {"number": "\u00fc"}}`}, [2]string{"ü", "metadata.case.number"}},
+		"object in JSON":         {[]string{"metadata", `{"case": {"number": {}}}`, "session.id", "c"}, [2]string{"c", "session.id"}},
 		"first name, sent last":  {[]string{"metadata.case.number", "7", "app.ticket", "t"}, [2]string{"t", "app.ticket"}},
 		"first name, sent first": {[]string{"app.ticket", "t", "metadata.case.number", "7"}, [2]string{"t", "app.ticket"}},
 	} {

@@ -2,6 +2,7 @@ package span
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -93,6 +94,13 @@ func TestScoreValuesAreInterpreted(t *testing.T) {
 		`"name": `: "malformed",
 	} {
 		require.Equal(t, want, interpretScore(t, fields), fields)
+	}
+}
+
+func TestSessionIDOfAScoreIsLimited(t *testing.T) {
+	for size, want := range map[int]string{1024: "positive", 1025: "invalid_value"} {
+		fields := `"name": "feedback", "value": 1, "sessionId": "` + strings.Repeat("s", size) + `"`
+		require.Equal(t, want, interpretScore(t, fields), "%d bytes", size)
 	}
 }
 

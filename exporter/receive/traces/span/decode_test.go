@@ -201,6 +201,42 @@ func TestListIsNotTakenForItsFirstElement(t *testing.T) {
 	require.Empty(t, spans[0].attrs.text("gen_ai.request.model"))
 }
 
+func TestProtobufListGivesAFinishReasonButNoModel(t *testing.T) {
+	list := func(name string, values ...string) []byte {
+		var elements []byte
+		for _, value := range values {
+			elements = append(elements, fieldOf(1, text(nil, 1, value))...)
+		}
+		return fieldOf(9, text(nil, 1, name), fieldOf(2, fieldOf(5, elements)))
+	}
+	for _, c := range []struct {
+		first, second string
+		wantFinal     bool
+	}{{"stop", "tool_calls", true}, {"tool_calls", "stop", false}} {
+		span := fieldOf(2, attributeField(9, "gen_ai.operation.name", "chat"), list("gen_ai.request.model", "m"),
+			list("gen_ai.response.finish_reasons", c.first, c.second))
+		spans, err := ReadAll(fieldOf(1, fieldOf(2, span)), false)
+		require.NoError(t, err)
+		require.Empty(t, spans[0].attrs.text("gen_ai.request.model"))
+		require.Equal(t, c.wantFinal, ClassifyAll(spans, Path{})[0].HasFinalAnswer(), c.first)
+	}
+}
+
+func TestLongProtobufNameIsTruncatedAndTheNextFieldIsRead(t *testing.T) {
+	span := fieldOf(2, attributeField(9, strings.Repeat("x", 2*maxText), "v"), attributeField(9, "gen_ai.request.model", "m"))
+	spans, err := ReadAll(fieldOf(1, fieldOf(2, span)), false)
+	require.NoError(t, err)
+	require.Equal(t, "m", spans[0].attrs.text("gen_ai.request.model"))
+}
+
+func TestUnknownMembersOfAJSONRequestAreSkipped(t *testing.T) {
+	const request = `{"other": {"resourceSpans": 1}, "resourceSpans": [{"scopeSpans": [{"spans": [{"name": "reply"}]}]}]}`
+	spans, err := ReadAll([]byte(request), true)
+	require.NoError(t, err)
+	require.Len(t, spans, 1)
+	require.Equal(t, "reply", spans[0].Name())
+}
+
 func TestSyntaxErrorInASavedFileNamesItsLine(t *testing.T) {
 	const cutOff = " is cut off; remove the incomplete request, or copy the file again after it has been written"
 	for _, end := range []string{`"resourceSp`, `"resourceSpans": [`, `"a": tr`, `"a": -`, `"a": 1.`, `"a": "\u00`, `"a": 1,`} {
