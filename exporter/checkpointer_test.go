@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -147,6 +148,8 @@ func TestIncompatibleCheckpointPreventsStart(t *testing.T) {
 		"newer section": {change: func(s *memoryStore) { s.checkpoints[len(s.checkpoints)-1].Raw[1].Version++ }, wantErr: []string{"has version", "run the version of bot-exporter"}},
 		"older version": {func(c *config.Config) { c.KPIs.Session.VisitGap = time.Hour }, func(s *memoryStore) { s.checkpoints[len(s.checkpoints)-1].Raw[0].Version = 2 },
 			[]string{"section pairs has version 2", "run the version of bot-exporter", "checkpoint-*", "checkpoints directory", "job name in Prometheus"}},
+		"partition": {cfg: func(c *config.Config) { c.Partition = partition.Partition{Index: 1, Count: 2} },
+			wantErr: []string{"--partition is 1/2, but the checkpoint was written with none;"}},
 		"unreadable": {change: func(s *memoryStore) { s.loadErr = errors.New("permission denied") }, wantErr: []string{"load checkpoint: permission denied"}},
 	} {
 		t.Run(name, func(t *testing.T) {

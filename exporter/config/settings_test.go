@@ -139,6 +139,16 @@ time: {zone: europe/rome}
 	require.Error(t, c.Set("time.zone", "local"))
 }
 
+func TestYAMLAliasesStandForTheirValues(t *testing.T) {
+	c := Defaults()
+	require.NoError(t, c.Load(strings.NewReader(`
+chats: {idle_timeout: &long 2h, idle_timeouts: {fax: *long}}
+users: {windows: [*long, 1d]}
+`)))
+	require.Equal(t, 2*time.Hour, c.KPIs.Session.IdleTimeouts["fax"])
+	require.Equal(t, []time.Duration{2 * time.Hour, 24 * time.Hour}, c.KPIs.Session.Windows)
+}
+
 func TestFingerprintRoundTripsArbitraryChannelNames(t *testing.T) {
 	c := Defaults()
 	c.KPIs.Session.IdleTimeouts = map[string]time.Duration{"a b": time.Hour, "c:1h x]": 1, "": 1500 * time.Millisecond, "d\n\"": time.Minute}

@@ -46,6 +46,11 @@ func TestFilterWithoutMatchListsTheAlternatives(t *testing.T) {
 	}
 }
 
+func TestFilterWithoutAnyDataSuggestsAnotherPeriod(t *testing.T) {
+	require.EqualError(t, Pair{Bot: "shop"}.check(nil),
+		`no data for bot "shop" or for any other bot; choose another period with --from and --to`)
+}
+
 func TestFilterAppliesToPrometheusAndItsAlerts(t *testing.T) {
 	p := filterPeriod()
 	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{{From: p.From.AddDate(0, 0, -2), To: p.To}}}

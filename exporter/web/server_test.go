@@ -404,6 +404,14 @@ func TestDebugServer(t *testing.T) {
 	require.Equal(t, http.StatusMethodNotAllowed, status)
 }
 
+func TestDisabledReportPageNamesItsFlag(t *testing.T) {
+	pages := Handler(idleEngine(t), Options{Log: slog.New(slog.DiscardHandler)})
+	w := httptest.NewRecorder()
+	pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/report", http.NoBody))
+	require.Equal(t, http.StatusNotFound, w.Code)
+	require.Equal(t, "the report page is disabled by --no-web.report; use the command bot-exporter report instead\n", w.Body.String())
+}
+
 func TestPostedEventsArePointedToTheReceiver(t *testing.T) {
 	pages := Handler(idleEngine(t), Options{Log: slog.New(slog.DiscardHandler)})
 	request := func(method, path string) *httptest.ResponseRecorder {
