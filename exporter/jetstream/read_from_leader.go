@@ -110,9 +110,7 @@ func (s *Source) getFromLeader(ctx context.Context, request []byte) (*stream.Mes
 		return nil, err
 	}
 	switch {
-	case response.Error != nil && response.Error.ErrorCode == jetstream.JSErrCodeMessageNotFound:
-		return nil, jetstream.ErrMsgNotFound
-	case response.Error != nil:
+	case response.Error != nil: // errors.Is compares the error code, so callers can detect jetstream.ErrMsgNotFound
 		return nil, response.Error
 	case response.Message == nil:
 		return nil, jetstream.ErrInvalidJetStreamResponse
