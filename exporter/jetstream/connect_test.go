@@ -89,7 +89,9 @@ func TestConnectRejectsInvalidConfig(t *testing.T) {
 		"file empty":             {Config{URLs: []string{"localhost"}, TokenFile: empty}, "is empty"},
 		"not an NKey":            {Config{URLs: []string{"localhost"}, NKeyFile: secret}, "expected an NKey seed"},
 		"authority missing":      {Config{URLs: []string{"localhost"}, CAFile: secret + "x"}, "no such file"},
-		"not an authority":       {Config{URLs: []string{"localhost"}, CAFile: secret}, "contains no PEM certificate"},
+		"not an authority":       {Config{URLs: []string{"localhost"}, CAFile: secret}, secret + " contains no PEM certificate"},
+		"key missing":            {Config{URLs: []string{"localhost"}, CertFile: secret, KeyFile: secret + "x"}, "no such file"},
+		"certificate missing":    {Config{URLs: []string{"localhost"}, CertFile: secret + "x", KeyFile: secret}, "no such file"},
 		"not a certificate":      {Config{URLs: []string{"localhost"}, CertFile: secret, KeyFile: secret}, "client certificate"},
 		"inbox prefix wildcards": {Config{URLs: []string{"localhost"}, InboxPrefix: "a.>"}, "inbox prefix"},
 	} {

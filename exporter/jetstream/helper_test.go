@@ -25,6 +25,7 @@ import (
 
 func TestMain(m *testing.M) {
 	defaultTiming, requestTimeout = longTiming, longTiming.request
+	time.Local = time.FixedZone("test", 3600) // Messages must show times in UTC, whatever the machine's time zone is.
 	code := m.Run()
 	if code == 0 {
 		if err := findLeaks(); err != nil {

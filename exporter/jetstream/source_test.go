@@ -262,6 +262,22 @@ func TestReopeningLeaksNothing(t *testing.T) {
 	requireNoLeaks()
 }
 
+func TestRefusedAndClosedSourcesLeaveNoSubscription(t *testing.T) {
+	t.Parallel()
+	nc := client(t, natstest.Start(t))
+	create(t, nc, func(c *jetstream.StreamConfig) { c.MaxConsumers = 1 })
+	before := nc.NumSubscriptions()
+	first := newSource(t, nc)
+	require.NoError(t, errorOf(first.Open(t.Context(), after(0))))
+	require.Equal(t, before+1, nc.NumSubscriptions())
+
+	require.ErrorContains(t, errorOf(newSource(t, nc).Open(t.Context(), after(0))), "maximum consumers")
+	require.Equal(t, before+1, nc.NumSubscriptions(), "the refused source must unsubscribe")
+
+	require.NoError(t, first.Close())
+	require.Equal(t, before, nc.NumSubscriptions(), "the closed source must unsubscribe")
+}
+
 func TestInvalidOptionsAreRejected(t *testing.T) {
 	t.Parallel()
 	for _, name := range []string{"", strings.Repeat("x", 256), "a b", "a\x01", "a.b", "a*", "a>", "a/b", `a\b`} {

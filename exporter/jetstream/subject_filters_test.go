@@ -236,6 +236,7 @@ func TestDestinationPatternReplacesMappingFunctions(t *testing.T) {
 	t.Parallel()
 	for destination, want := range map[string]string{
 		"a.$1.b": "a.*.b", "a.{{wildcard(1)}}.b": "a.*.b", "a.x{{wildcard(1)}}.b": "a.*.b", "a.{{ Split(1,-) }}.b": "a.>",
+		"a.x{y}.b": "a.x{y}.b",
 	} {
 		require.Equal(t, want, destinationPattern(destination), destination)
 	}
