@@ -130,6 +130,18 @@ func TestReportsWarnAboutAPartitionAndAStoppedEngine(t *testing.T) {
 	assert.Equal(t, partial, regexp.MustCompile(`This report covers.*url\.`).FindString(text))
 }
 
+func TestReplayWarnsOnceAboutRejectedEvents(t *testing.T) {
+	s := startStream(t, 2, 1)
+	_, err := s.js.Publish("a.events.shop.web", []byte("not an event"))
+	require.NoError(t, err)
+	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir())...)
+	engine, _ := d.newEngine(t)
+
+	text := reportText(t, web.ReportConfig{Make: d.newStreamReader(engine).replay}, periodOptions(t, "3d", ""), ignoreProgress)
+
+	assert.Equal(t, 1, strings.Count(text, "rejected events are missing from the results (1 event)"))
+}
+
 func TestReportsWaitOnlyForKnownEvents(t *testing.T) {
 	behind := func(seq, remaining uint64) exporter.Status {
 		return exporter.Status{Position: stream.Position{Applied: stream.Applied{Seq: seq}}, Remaining: remaining}
