@@ -59,3 +59,10 @@ func TestCheckSuggestsColumnsForALikelyMistakeInATable(t *testing.T) {
 	require.Contains(t, transcript(t, "check --explain --column=user=user_id "+file),
 		"all 5 chats have the same user; name the column that identifies the person with --column=user=NAME")
 }
+
+func TestCheckSuggestsNoColumnForAPlaceholderAsTheChannel(t *testing.T) {
+	file := writeTempFile(t, "shop.csv", "session_id,channel,timestamp,role,text\n"+
+		"a,{{channel}},2026-03-09T10:00:00Z,user,hello\na,{{channel}},2026-03-09T10:00:02Z,bot,hello\n")
+	doc := runJSON[checkDocument](t, 0, "", "check", "--strict", "--column=channel=channel", file)
+	require.Empty(t, doc.Findings)
+}

@@ -112,6 +112,18 @@ func TestWaitStopsWithoutAResultWhenCanceled(t *testing.T) {
 	})
 }
 
+func TestWaitReportsACancellationDuringARead(t *testing.T) {
+	ctx, cancel := context.WithCancelCause(t.Context())
+	defer cancel(nil)
+	g := gate{progress: io.Discard, now: time.Now, after: time.After}
+	r, err := g.wait(ctx, time.Now().Add(time.Hour), func(context.Context) (*verdict.Result, error) {
+		cancel(errors.New("interrupted"))
+		return &verdict.Result{Comparison: verdict.Comparison{Verdict: "may stay"}}, nil
+	})
+	require.EqualError(t, err, "stopped waiting for a verdict: interrupted")
+	require.Nil(t, r)
+}
+
 // The gate starts on an empty stream. During its pauses, the old version gets chats, NATS restarts,
 // and a broken canary gets first a few chats and then enough.
 func TestWaitFollowsARealStreamThroughAnOutage(t *testing.T) {

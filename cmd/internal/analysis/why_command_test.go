@@ -136,3 +136,11 @@ func TestNoCasesErrorForAChatLogPointsToItsColumns(t *testing.T) {
 	require.EqualError(t, noCasesError(question, &report.ChatLog{Columns: []string{"fallback"}}),
 		"found no bot messages to analyze; check that the right columns were recognized")
 }
+
+func TestNoCasesErrorForAChatLogWorksForAKPIThatNeedsNoSignal(t *testing.T) {
+	question, err := why.Lookup("BotChatsAbandoned")
+	require.NoError(t, err)
+	require.Nil(t, question.Signal())
+	require.EqualError(t, noCasesError(question, &report.ChatLog{}), "found no chats to analyze; check that the right columns "+
+		"were recognized, or try again later, because a chat is analyzed only after it has been idle for 10 minutes")
+}

@@ -79,6 +79,19 @@ func TestWhyPrintsEveryPartOfAnAnswer(t *testing.T) {
 	golden.File(t, "testdata/why_output.txt", out.String())
 }
 
+func TestCauseWithoutValuesSaysWhatWasExamined(t *testing.T) {
+	question, err := why.Lookup("BotChatsAbandoned")
+	require.NoError(t, err)
+	cause := &why.Cause{Share: why.Share{Bad: 3, All: 10}}
+	for onlySegments, heading := range map[bool]string{
+		false: "The problem is not limited to a particular topic, tool or model.",
+		true:  "The problem is not limited to one segment.",
+	} {
+		want := []string{heading, "  30% of 10 chats were abandoned. There were no chats before."}
+		require.Equal(t, want, describeCause(question, cause, onlySegments))
+	}
+}
+
 func TestWhyAdviceFitsTheQuestionAndTheSegment(t *testing.T) {
 	text := func(change func(*whyResult)) string {
 		r := fullWhyResult(t)

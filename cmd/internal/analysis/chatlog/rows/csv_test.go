@@ -143,6 +143,12 @@ func TestFewBadRowsAreSkippedAndCounted(t *testing.T) {
 	require.Equal(t, []int{2, 3, 4, 7, 8, 9, 11}, all.lines)
 }
 
+func TestLinesOfAQuotedCellAreSkippedWithTheirRow(t *testing.T) {
+	all := mustRead(t, csvTable+"c,2026-01-05 11:00,user,\"one\ntwo\",extra\n"+csvRows)
+	require.Equal(t, map[string]int{skipExtraCells: 1}, all.Skipped())
+	require.Equal(t, []int{2, 3, 4, 7, 8, 9}, all.lines)
+}
+
 func TestRefusalNamesTheMoreFrequentDefect(t *testing.T) {
 	const extra, broken = "c,2026-01-05 11:00,user,one, two\n", "c,\"2026-01-05 11:00\" x\n"
 	for text, want := range map[string]string{

@@ -127,6 +127,14 @@ func TestPlatformExportsYieldTheirMessages(t *testing.T) {
 	}
 }
 
+func TestLargeExportWithItsOwnIDIsStreamed(t *testing.T) {
+	const chats = sampleBytes/10_000 + 1
+	chat := expand(`{"id":"c","note":"` + strings.Repeat("x", 10_000) + `","messages":[$Q,$A]},`)
+	all := mustRead(t, `{"id":"export","chats":[`+strings.Repeat(chat, chats)+"null]}", "text")
+	require.Len(t, all.rows, 2*chats)
+	require.Equal(t, []string{"chat.#", "chat.id", "chat.note", "role", "time", "text"}, all.Columns())
+}
+
 func TestRowWithAnArrayIsNotAChat(t *testing.T) {
 	for name, row := range map[string]string{
 		"Lex":               `{"sessionId":"s","timestamp":"2026-01-05T09:00:00Z","inputTranscript":"q","messages":[{"contentType":"PlainText","content":"a"}]}`,
