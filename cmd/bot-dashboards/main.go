@@ -115,7 +115,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 		return err
 	}
 	if cfg.Rules.GrafanaURL == rules.Defaults().GrafanaURL {
-		fmt.Fprintf(out, "Alerts link to %s. If your Grafana has a different URL, set rules.grafana_url in the --config file.\n",
+		fmt.Fprintf(out, "Alerts link to %s. If your Grafana has a different URL, set rules.grafana_url in --config.file.\n",
 			cfg.Rules.GrafanaURL)
 	}
 	for _, path := range emptied {

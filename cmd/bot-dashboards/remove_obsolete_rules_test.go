@@ -51,7 +51,7 @@ func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
 
 	output, err = generate()
 	require.NoError(t, err)
-	require.Equal(t, "Alerts link to http://localhost:3000. If your Grafana has a different URL, set rules.grafana_url in the --config file.\n", output)
+	require.Equal(t, "Alerts link to http://localhost:3000. If your Grafana has a different URL, set rules.grafana_url in --config.file.\n", output)
 	rules, deleted, _ = strings.Cut(read(alerts), "\ndeleteRules:\n")
 	require.NotContains(t, rules, overrideUID)
 	require.Contains(t, deleted, overrideUID)
