@@ -1,6 +1,7 @@
 package receive
 
 import (
+	"bufio"
 	"bytes"
 	"compress/flate"
 	"compress/gzip"
@@ -8,6 +9,7 @@ import (
 	"context"
 	"encoding/binary"
 	"io"
+	"math/rand/v2"
 	"net/http"
 	"net/http/httptest"
 	"strings"
@@ -109,6 +111,20 @@ func TestAnnouncedMemoryIsLimited(t *testing.T) {
 			require.Contains(t, resp.Body.String(), c.text)
 		})
 	}
+}
+
+func TestSnappyBlockMayBeLargerThanItsContent(t *testing.T) {
+	content := make([]byte, 4096)
+	_, err := rand.NewChaCha8([32]byte{}).Read(content)
+	require.NoError(t, err)
+	block := snappy.Encode(nil, content)
+	require.Greater(t, len(block), len(content))
+
+	decompressed, err := openSnappy(bufio.NewReader(bytes.NewReader(block)), smallMemory)
+	require.NoError(t, err)
+	got, err := io.ReadAll(decompressed)
+	require.NoError(t, err)
+	require.Equal(t, content, got)
 }
 
 func TestSnappyBlocksShareAMemoryBudget(t *testing.T) {

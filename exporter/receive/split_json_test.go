@@ -8,6 +8,14 @@ import (
 	"github.com/stretchr/testify/require"
 )
 
+func TestBracketMatcherSkipsEveryKindOfWhitespace(t *testing.T) {
+	for _, body := range []string{" \t\r\n{} \t\r\n{} \t\r\n", " [\n\t{},\r\n\t{} ]\n"} {
+		objects, ok := splitObjects([]byte(body))
+		require.True(t, ok, "%q", body)
+		require.Equal(t, [][]byte{[]byte("{}"), []byte("{}")}, objects)
+	}
+}
+
 // FuzzValues compares the fast bracket matcher with the strict JSON parser.
 func FuzzValues(f *testing.F) {
 	for _, body := range []string{`{}`, `[{"a": "}\""}, {"b": [1, {}]}]`, "{}\n{\"a\": 1}\r\n", "[]", "]", `{}]`, `[{}`, `[{},]`, `[{} {}]`, `{},{}`, `[[{}]]`, `{"a": "\`, ` `} {
