@@ -9,6 +9,7 @@ import (
 	"net/http"
 	"os"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -128,6 +129,7 @@ func TestMissingNATSServerCausesAHint(t *testing.T) {
 	for range 2 {
 		require.ErrorContains(t, d.addNoServerHint(refused), "use --nats.embedded to run a built-in server")
 	}
+	require.ErrorContains(t, d.addNoServerHint(syscall.ECONNREFUSED), "use --nats.embedded")
 	require.Equal(t, 1, strings.Count(log.String(), "no NATS server is reachable"))
 	require.Equal(t, context.Canceled, d.addNoServerHint(context.Canceled))
 	d.nats.URLs = []string{"nats://127.0.0.1:4333"}
