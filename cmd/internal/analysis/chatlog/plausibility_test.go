@@ -72,6 +72,11 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 			"In 10 of 11 chats, column email names no user, so each of these chats counts as a new user", "column user=email",
 		},
 		{
+			"hardly any users, and an unanswered chat",
+			chatTable("role,email", append(slices.Repeat([]string{"user, bot,"}, 10), "user,", "user,a bot,")...),
+			"In 11 of 12 chats, column email names no user, so each of these chats counts as a new user", "column user=email",
+		},
+		{
 			"events of users in an unknown column", chatTable("role,x", repeat("user,klick user,a bot,a ", 5)),
 			"5 of 10 user messages follow another user message", "role klick=skip",
 		},
