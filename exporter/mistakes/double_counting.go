@@ -34,6 +34,7 @@ func (d *Detector) checkDoubleCounting(e *event.Event, stored int64) {
 		}
 		d.chats = make([]chatSources, trackedChats)
 	}
+	// The hash has no random seed, so that the same chats collide in every run.
 	chat := 31*xxhash.Sum64String(e.Bot) + xxhash.Sum64String(e.Chat)
 	slot := &d.chats[chat%trackedChats]
 	if slot.chat != chat {

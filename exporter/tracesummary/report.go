@@ -66,7 +66,7 @@ func (r *Report) Attributes() string {
 	return strings.Join(parts, ", ")
 }
 
-// Pending describes the spans that are not counted yet, or returns "" if there are none. This is no warning, because the spans of a
+// Pending describes the spans that are not counted yet, or returns "" if there are none. This is not a warning, because the spans of a
 // slow turn also wait for their parent.
 func (r *Report) Pending() string {
 	switch {

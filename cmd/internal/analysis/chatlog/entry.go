@@ -39,7 +39,7 @@ const (
 	hasPosition
 	isFallback
 	isPrivate
-	isInternal    // the kind of the row or its content shows that it is no message
+	isInternal    // the kind of the row or its content shows that it is not a message
 	isUnknownKind // the row is a message only if it has content
 	isChatRating  // the rating belongs to the chat in which the row is nested
 	userIsChat

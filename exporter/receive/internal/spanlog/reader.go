@@ -163,7 +163,7 @@ func (r *spanReader) reportWaits() {
 		return
 	}
 	r.waitsReportedAt = time.Now()
-	// The assembler's clock stands still between messages.
+	// The assembler's clock does not advance between messages.
 	r.host.Waiting(r.turns.chats.Waits(r.turns.clock + int64(time.Since(r.lastReadAt))))
 }
 
