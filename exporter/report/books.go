@@ -42,6 +42,9 @@ func (b *books) snapshotUntil(next int64) {
 	}
 }
 
+// err returns an error if the report has turned out to be too large. The source should then stop reading.
+func (b *books) err() error { return b.ledgers[0].err }
+
 // addBadlyRated applies a [session.BadRating].
 func (b *books) addBadlyRated(p Pair, cameBack bool, at, chats int64) {
 	for i := range b.badlyRated {
@@ -57,7 +60,10 @@ func (b *books) addBadlyRated(p Pair, cameBack bool, at, chats int64) {
 }
 
 // evaluate stores all values in a Result that already describes its input. All snapshots must have been taken.
-func (b *books) evaluate(result *Result) {
+func (b *books) evaluate(result *Result) error {
+	if err := b.err(); err != nil {
+		return err
+	}
 	result.Summary = result.ofSameInput()
 	result.Tables = result.ofSameInput()
 	result.Summary.BadlyRated = b.badlyRated
@@ -65,4 +71,5 @@ func (b *books) evaluate(result *Result) {
 		b.ledgers[i].evaluateAll(to)
 		b.users.evaluate(b.ledgers[i].q, to)
 	}
+	return nil
 }

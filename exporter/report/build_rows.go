@@ -1,6 +1,7 @@
 package report
 
 import (
+	"iter"
 	"maps"
 	"math"
 	"slices"
@@ -18,35 +19,47 @@ import (
 func (b *builder) addModules(catalog, columns, periodUsers []*collectors.Module) {
 	b.groups = b.findGroups()
 	type kpiID struct{ module, name string }
+	var moduleTitles []string // for each KPI
 	rowsOf := map[kpiID][]Row{}
-	kpi := 0
 	for _, module := range slices.Concat(catalog, columns, periodUsers) {
 		for i := range module.KPIs {
-			b.Rows = nil
-			b.addKPI(module.Title, kpi)
-			b.exportedRows = append(b.exportedRows, b.Rows...)
-			rowsOf[kpiID{module.Title, module.KPIs[i].Name}] = b.Rows
-			kpi++
+			rowsOf[kpiID{module.Title, module.KPIs[i].Name}] = b.shownRows(module.Title, len(moduleTitles))
+			moduleTitles = append(moduleTitles, module.Title)
 		}
 	}
-	b.exportedRows = append(b.exportedRows, b.dataWarningRows()...)
-	b.Rows = nil
+	var shown [][]Row
 	for _, module := range catalog {
-		first := len(b.Rows)
+		first := len(shown)
 		for i := range module.KPIs {
-			b.Rows = append(b.Rows, rowsOf[kpiID{module.Title, module.KPIs[i].Name}]...)
+			shown = append(shown, rowsOf[kpiID{module.Title, module.KPIs[i].Name}])
 		}
-		dropRepeatedDescriptions(b.Rows[first:])
+		dropRepeatedDescriptions(shown[first:])
+	}
+	b.Rows = slices.Concat(shown...)
+	for _, module := range catalog {
 		b.noteEmptyModule(module)
+	}
+	b.exportedRows = func(yield func([]Row) bool) {
+		for kpi, title := range moduleTitles {
+			for rows := range b.rowsByItem(title, kpi) {
+				if !yield(rows) {
+					return
+				}
+			}
+		}
+		yield(b.dataWarningRows())
 	}
 }
 
-// dropRepeatedDescriptions keeps only the first row's copy of each description. A total and its breakdown often have
+// dropRepeatedDescriptions keeps only the first KPI's copy of each description. A total and its breakdown often have
 // the same description.
-func dropRepeatedDescriptions(rows []Row) {
+func dropRepeatedDescriptions(kpis [][]Row) {
 	seen := map[string]bool{}
-	for i := range rows {
-		row := &rows[i]
+	for _, rows := range kpis {
+		if len(rows) == 0 {
+			continue
+		}
+		row := &rows[0]
 		if seen[row.description] && !row.unknown() {
 			row.description = ""
 		}
@@ -62,14 +75,36 @@ func (b *builder) findGroups() []string {
 		return []string{""}
 	}
 	all := map[string]bool{}
-	for c := range b.result.values {
-		all[joinLabels(splitLabels(c.group, by+1)[:by])] = true
+	for _, groups := range b.result.values {
+		for group := range groups {
+			all[joinLabels(splitLabels(group, by+1)[:by])] = true
+		}
 	}
 	return slices.Sorted(maps.Keys(all))
 }
 
-// addKPI appends the report rows for the KPI with the given index in b.query.KPIs.
-func (b *builder) addKPI(module string, kpi int) {
+// shownRows returns the rows that readers get for the KPI with the given index in b.query.KPIs. The first row has the
+// description. In a report by day, week or month, a long list has only the items that the text table shows.
+func (b *builder) shownRows(module string, kpi int) []Row {
+	var items [][]Row
+	for rows := range b.rowsByItem(module, kpi) {
+		if b.groupStep != "" && len(rows) > 0 && rows[0].rank >= maxListItems {
+			break
+		}
+		items = append(items, rows)
+	}
+	rows := slices.Concat(items...)
+	k := &b.query.KPIs[kpi]
+	if len(rows) > 0 && k.Description != k.Name+"." { // a description that only repeats the name is omitted
+		rows[0].description = k.Description
+	}
+	b.explainUnknown(k, rows)
+	b.explainShortHistory(k, rows)
+	return rows
+}
+
+// rowsByItem yields the rows of each item of a KPI. A KPI that is not a list has one item.
+func (b *builder) rowsByItem(module string, kpi int) iter.Seq[[]Row] {
 	k := &b.query.KPIs[kpi]
 	row := Row{Module: module, KPI: k.Name, Key: k.Key(), Unit: k.Unit, primary: k.Primary, rolling: isRolling(k)}
 	row.KPI += b.query.windowSuffix(k)
@@ -77,29 +112,20 @@ func (b *builder) addKPI(module string, kpi int) {
 	if k.Windowed() && !row.rolling {
 		row.Key += periodKeySuffix
 	}
-	if k.Description != k.Name+"." { // a description that only repeats the name is omitted
-		row.description = k.Description
+	items := []item{{groups: b.groups}}
+	if len(k.GroupBy) > 0 {
+		items = b.items(kpi)
 	}
-	// Show the description only once per KPI. After this KPI's rows have been added, clear the
-	// description in all but the first of them.
-	defer func(first int) {
-		for i := first + 1; i < len(b.Rows); i++ {
-			b.Rows[i].description = ""
+	return func(yield func([]Row) bool) {
+		for i, item := range items {
+			row.Item = k.ItemName(splitLabels(item.values, len(k.GroupBy)))
+			if k.FreeForm() {
+				row.rank = i
+			}
+			if !yield(b.itemRows(row, kpi, item.groups, item.values)) {
+				return
+			}
 		}
-		b.explainUnknown(k, b.Rows[first:])
-		b.explainShortHistory(k, b.Rows[first:])
-	}(len(b.Rows))
-	if len(k.GroupBy) == 0 {
-		b.addRows(row, kpi, b.groups, "")
-		return
-	}
-	for i, item := range b.items(kpi) {
-		row.Item = k.ItemName(splitLabels(item.values, len(k.GroupBy)))
-		row.rank = i
-		if !k.FreeForm() {
-			row.rank = 0
-		}
-		b.addRows(row, kpi, item.groups, item.values)
 	}
 }
 
@@ -115,11 +141,11 @@ func (b *builder) pairOf(group string) (p Pair) {
 	return p
 }
 
-// addRows appends the report rows for one KPI, or for one item of a KPI that is a list. It copies
+// itemRows returns the report rows for one KPI, or for one item of a KPI that is a list. It copies
 // the given row once for each combination of group (such as a bot) and time span, and fills in the
 // values.
-func (b *builder) addRows(row Row, kpi int, groups []string, item string) {
-	first := len(b.Rows)
+func (b *builder) itemRows(row Row, kpi int, groups []string, item string) []Row {
+	rows := make([]Row, 0, len(groups)*len(b.spans))
 	k := &b.query.KPIs[kpi]
 	for _, group := range groups {
 		key := cell{kpi: kpi, group: group}
@@ -137,8 +163,9 @@ func (b *builder) addRows(row Row, kpi int, groups []string, item string) {
 				row.ChartValues = append(row.ChartValues, number(2*len(b.spans)+i))
 			}
 		}
+		columns := b.columnsOf(group)
 		for i, s := range b.spans {
-			row.Group = b.groupColumns(s, splitLabels(group, len(b.query.By)))
+			row.Group = columns[i]
 			row.Value = number(len(b.spans) + i)
 			row.Previous = number(i)
 			if b.startsWithFile() || !b.comparable(s, b.query.Spans[i]) || b.result.expired.isPartial(k, b.query.Spans[i], b.window) {
@@ -148,18 +175,19 @@ func (b *builder) addRows(row Row, kpi int, groups []string, item string) {
 			if b.result.expired.isWrong(k, s, b.window) {
 				row.missing = b.expiredEvents()
 			}
-			b.Rows = append(b.Rows, row)
+			rows = append(rows, row)
 		}
 	}
-	slices.SortStableFunc(b.Rows[first:], func(x, y Row) int { return slices.Compare(x.Group, y.Group) })
+	slices.SortFunc(rows, func(x, y Row) int { return slices.Compare(x.Group, y.Group) })
+	return rows
 }
 
 // number returns the value to report for a cell, which is NaN if the input cannot support it. The
 // argument absent is the value of a cell for which nothing was counted, and missing is the signal that
 // the cell lacks, if any.
 func (b *builder) number(c cell, absent float64, missing *collectors.Signal) float64 {
-	v, ok := b.result.values[c]
-	if !ok {
+	v := b.result.values.at(c)
+	if math.IsNaN(v) {
 		v = absent
 	}
 	switch {
@@ -187,6 +215,16 @@ func (b *builder) comparable(spans ...timetext.TimeRange) bool {
 		}
 	}
 	return true
+}
+
+// columnsOf returns the groupColumns of a group for each span. All rows of the group share them.
+func (b *builder) columnsOf(group string) [][]string {
+	if b.columns[group] == nil {
+		for _, s := range b.spans {
+			b.columns[group] = append(b.columns[group], b.groupColumns(s, splitLabels(group, len(b.query.By))))
+		}
+	}
+	return b.columns[group]
 }
 
 // groupColumns returns the cells that identify a row, such as its date and bot, in the order of

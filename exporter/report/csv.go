@@ -2,10 +2,9 @@ package report
 
 import (
 	"encoding/csv"
-	"fmt"
 	"io"
+	"iter"
 	"regexp"
-	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -14,25 +13,33 @@ import (
 // CSV writes the sheet as RFC 4180 CSV in UTF-8, with a header row. Missing values are empty.
 // Ratios range from 0 to 1, durations are in seconds and dates are in ISO 8601 format. All values
 // except counts have a decimal point.
-func (s *Sheet) CSV(w io.Writer) error {
+func (s *Sheet) CSV(w io.Writer) error { return s.writeCSV(w, s.oneBatch) }
+
+// CSV writes the report like [Sheet.CSV], followed by the rows of the breakdowns and the warnings.
+func (r *Report) CSV(w io.Writer) error { return r.writeCSV(w, r.exportedRows) }
+
+func (s *Sheet) writeCSV(w io.Writer, batches iter.Seq[[]Row]) error {
 	out := csv.NewWriter(w)
 	out.UseCRLF = true
 	if err := out.Write(s.header()); err != nil {
 		return err
 	}
-	decimalCounts := s.decimalsStartLate(func(r Row) float64 { return r.Value }) ||
-		s.Compared && s.decimalsStartLate(func(r Row) float64 { return r.Previous })
-	for i := range s.Rows {
-		var line []string
-		for _, cell := range s.cells(&s.Rows[i]) {
-			switch v, isNumber := cell.(float64); {
-			case !isNumber:
-				line = append(line, EscapeFormula(fmt.Sprint(cell)))
-			case s.Rows[i].Unit == collectors.UnitCount && !decimalCounts:
-				line = append(line, formatPlain(v))
-			default:
-				line = append(line, WithDecimalPoint(formatPlain(v)))
+	decimalCounts := decimalsStartLate(batches, func(r *Row) float64 { return r.Value })
+	if s.Compared && !decimalCounts {
+		decimalCounts = decimalsStartLate(batches, func(r *Row) float64 { return r.Previous })
+	}
+	var line []string
+	for row := range eachRow(batches) {
+		line = line[:0]
+		for _, text := range row.textCells() {
+			line = append(line, EscapeFormula(text))
+		}
+		for _, v := range s.numberCells(row) {
+			text := formatPlain(v)
+			if row.Unit != collectors.UnitCount || decimalCounts {
+				text = WithDecimalPoint(text)
 			}
+			line = append(line, text)
 		}
 		if err := out.Write(line); err != nil {
 			return err
@@ -49,15 +56,19 @@ const sampledLines = 200
 // decimalsStartLate reports whether the first decimal number of a column comes after the sampled
 // lines. An importer would then read the column as integers and round the decimal numbers, unless
 // the counts before them have a decimal point too.
-func (s *Sheet) decimalsStartLate(column func(Row) float64) bool {
-	first := slices.IndexFunc(s.Rows, func(r Row) bool {
-		text := formatPlain(column(r))
-		if r.Unit == collectors.UnitCount {
-			return strings.Contains(text, ".")
+func decimalsStartLate(batches iter.Seq[[]Row], column func(*Row) float64) bool {
+	line := 1 // the header
+	for row := range eachRow(batches) {
+		line++
+		text := formatPlain(column(row))
+		if row.Unit != collectors.UnitCount {
+			text = WithDecimalPoint(text)
 		}
-		return text != ""
-	})
-	return first >= sampledLines-1 // the header is one of the lines
+		if strings.Contains(text, ".") {
+			return line > sampledLines
+		}
+	}
+	return false
 }
 
 // WithDecimalPoint appends ".0" to a formatted integer. Importers infer the type of a column from
@@ -76,14 +87,14 @@ const (
 	// padding matches the quotes, white space and invisible characters that a spreadsheet may remove
 	// from the start of a cell.
 	padding = `["\pZ\p{Cc}\p{Cf}]*`
+	// cellSeparators are the characters that a spreadsheet may treat as the end of a cell or row, depending on its locale and
+	// import settings. Commas are missing because a CSV writer quotes every cell that contains a comma.
+	cellSeparators = ";|\t\r\n"
 )
 
 var (
-	leadingFormula = regexp.MustCompile(`^([\t\r\n]|` + padding + formulaSign + `)`)
-	// embeddedFormula matches a formula after a character that a spreadsheet may treat as the end of
-	// a cell or row, depending on its locale and import settings. Commas are missing because a CSV
-	// writer quotes every cell that contains a comma.
-	embeddedFormula   = regexp.MustCompile(`([;|\t\r\n]` + padding + `)(` + formulaSign + `)`)
+	leadingFormula    = regexp.MustCompile(`^([\t\r\n]|` + padding + formulaSign + `)`)
+	embeddedFormula   = regexp.MustCompile(`([` + cellSeparators + `]` + padding + `)(` + formulaSign + `)`)
 	formulaAfterComma = regexp.MustCompile(`(,` + padding + `)(` + formulaSign + `)`)
 	// signedID matches IDs that start like a formula but are safe, because they contain only numbers.
 	// Examples are phone numbers (+41791234567), Telegram groups (-1001234567890) and their topics
@@ -97,6 +108,9 @@ var (
 func EscapeFormula(text string) string {
 	if leadingFormula.MatchString(text) && !signedID.MatchString(text) {
 		text = "'" + text
+	}
+	if !strings.ContainsAny(text, cellSeparators) { // much faster than the regular expression
+		return text
 	}
 	return embeddedFormula.ReplaceAllString(text, "$1'$2")
 }

@@ -54,7 +54,7 @@ func TestWarningRowsCountOnlyTheTimeInThePeriod(t *testing.T) {
 	r.Compared = true
 	b := builder{Report: r}
 	b.buildQuery(Options{Period: r.Period, By: r.By}, nil)
-	r.exportedRows = append(b.dataWarningRows(), r.warningsRow([]string{"a", "b"}))
+	setExportedRows(r, append(b.dataWarningRows(), r.warningsRow([]string{"a", "b"})))
 	assert.Equal(t, "module,kpi,unit,bot,day,value,previous\r\n"+
 		"Warnings,Time with missing data,seconds,,2026-12-14,151200.0,\r\n"+
 		"Warnings,Time with a stalled clock,seconds,,2026-12-14,43200.0,\r\n"+

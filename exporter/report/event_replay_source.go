@@ -49,7 +49,12 @@ func (e *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	r := &replay{Events: e, q: q, set: collectors.New(cfg), result: &Result{SinglePass: e.SinglePass}, first: math.MaxInt64}
 	r.set.KeepRetiredSeries() // a period can include label values that were retired later
 	r.set.OnClock(r.start)
+	ctx, r.cancel = context.WithCancel(ctx)
+	defer r.cancel()
 	until, err := e.Run(ctx, r.set)
+	if r.books != nil && r.books.err() != nil {
+		return nil, r.books.err()
+	}
 	if err != nil {
 		return nil, err
 	}
@@ -65,7 +70,9 @@ func (e *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	r.finish()
 	r.result.First = time.Unix(0, r.first)
 	e.describeInput(r.set, until, r.result)
-	r.books.evaluate(r.result)
+	if err := r.books.evaluate(r.result); err != nil {
+		return nil, err
+	}
 	return r.result, nil
 }
 
@@ -76,8 +83,9 @@ type replay struct {
 	set    *collectors.Set
 	books  *books
 	result *Result
-	first  int64 // time of the first event
-	end    int64 // stream time of the last message, once it is known
+	cancel context.CancelFunc // stops Run
+	first  int64              // time of the first event
+	end    int64              // stream time of the last message, once it is known
 }
 
 // start is called before the first message is applied, which is when the start of the data becomes known.
@@ -94,8 +102,16 @@ func (r *replay) start(first int64) {
 		l.startsIncluded = r.ChatLog != nil
 	}
 	r.books.snapshotUntil(first)
-	r.set.OnClock(r.books.snapshotUntil)
+	r.set.OnClock(r.advance)
 	r.set.OnFact(r.observe)
+}
+
+// advance is called before stream time advances.
+func (r *replay) advance(next int64) {
+	r.books.snapshotUntil(next)
+	if r.books.err() != nil {
+		r.cancel()
+	}
 }
 
 // observe records what the metrics do not show.

@@ -38,7 +38,8 @@ func TestExpiredEventsOmitWhatWouldBeWrong(t *testing.T) {
 			source.Expired = func() bool { return c.expired }
 			r := makeCharted(t, source, Options{Period: parsePeriod(t, "2026-11-09", "2026-11-15")})
 			for kpi, want := range map[string][2]string{"Unique users (last 7d)": c.unique, "First-time users": c.fresh, "Messages": c.messages} {
-				row := &r.exportedRows[slices.IndexFunc(r.exportedRows, func(row Row) bool { return row.KPI == kpi })]
+				rows := exportedRows(r)
+				row := &rows[slices.IndexFunc(rows, func(row Row) bool { return row.KPI == kpi })]
 				require.Equal(t, want, [2]string{formatPlain(row.Value), formatPlain(row.Previous)}, kpi)
 			}
 			require.Equal(t, c.note == "", r.HistoryNote() == "", r.HistoryNote())

@@ -31,3 +31,21 @@ func decemberRanges(days ...float64) (list []timetext.TimeRange) {
 func weekReport(result *Result) *Report {
 	return &Report{Period: PeriodOf(inDecember(14), inDecember(20), time.UTC), result: result}
 }
+
+func exportedRows(r *Report) []Row { return slices.Concat(slices.Collect(r.exportedRows)...) }
+
+func setExportedRows(r *Report, rows []Row) { r.exportedRows = slices.Values([][]Row{rows}) }
+
+func knownCells(result *Result) map[cell]float64 {
+	cells := map[cell]float64{}
+	for kpi, groups := range result.values {
+		for group, values := range groups {
+			for span, v := range values {
+				if isKnown(v) {
+					cells[cell{kpi, span, group}] = v
+				}
+			}
+		}
+	}
+	return cells
+}

@@ -122,8 +122,10 @@ func TestHistoryWarnsOfTheRejectedEventsOfThePeriod(t *testing.T) {
 			*r.seriesNamed(series).value = history.Integer(int64(5 + i))
 		}
 	}
+	result, err := r.finish()
+	require.NoError(t, err)
 	require.Equal(t, []string{"Rejected events are missing from the report (1 in this period). " +
-		"The exporter's status page shows why they were rejected."}, r.finish().Warnings)
+		"The exporter's status page shows why they were rejected."}, result.Warnings)
 }
 
 func TestHistoryCollectsTheNotesOfItsDays(t *testing.T) {

@@ -1,6 +1,7 @@
 package report
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"time"
@@ -74,7 +75,7 @@ func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
 		if !isNeeded || r.readFile(f) {
 			intact = append(intact, f)
 		}
-		if err := ctx.Err(); err != nil {
+		if err := cmp.Or(ctx.Err(), r.books.err()); err != nil {
 			return nil, err
 		}
 	}
@@ -91,7 +92,7 @@ func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
 	if r.result.Coverage[0].From.After(first) {
 		r.result.Coverage = slices.Insert(r.result.Coverage, 0, timetext.TimeRange{From: first, To: first})
 	}
-	return r.finish(), nil
+	return r.finish()
 }
 
 func streamRange(s timetext.TimeRange) history.Range {

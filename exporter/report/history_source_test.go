@@ -70,9 +70,10 @@ func comparableCSV(t *testing.T, r *Report) string {
 	t.Helper()
 	if !isWholeDays(r.Period.TimeRange) {
 		isZero := func(v float64) bool { return zeroIfUnknown(v) == 0 }
-		r.exportedRows = slices.DeleteFunc(r.exportedRows, func(row Row) bool { return isZero(row.Value) && isZero(row.Previous) })
-		for i := range r.exportedRows {
-			row := &r.exportedRows[i]
+		rows := slices.DeleteFunc(exportedRows(r), func(row Row) bool { return isZero(row.Value) && isZero(row.Previous) })
+		setExportedRows(r, rows)
+		for i := range rows {
+			row := &rows[i]
 			row.Value, row.Previous = zeroIfUnknown(row.Value), zeroIfUnknown(row.Previous)
 		}
 	}

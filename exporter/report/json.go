@@ -1,42 +1,74 @@
 package report
 
 import (
-	"cmp"
-	"fmt"
 	"io"
-	"strings"
+	"iter"
+	"math"
 
-	"github.com/go-json-experiment/json"
 	"github.com/go-json-experiment/json/jsontext"
 )
 
 // JSON writes the sheet as an array with one object per row. The keys match the CSV columns, and
 // missing values are null.
-func (s *Sheet) JSON(w io.Writer) error {
+func (s *Sheet) JSON(w io.Writer) error { return s.writeJSON(w, s.oneBatch) }
+
+// JSON writes the report like [Sheet.JSON], followed by the rows of the breakdowns and the warnings.
+func (r *Report) JSON(w io.Writer) error {
+	return r.writeJSON(w, func(yield func([]Row) bool) {
+		for rows := range r.exportedRows {
+			if !yield(rows) {
+				return
+			}
+		}
+		if warnings := r.ChatLogWarnings(); len(warnings) > 0 {
+			yield([]Row{r.warningsRow(warnings)})
+		}
+	})
+}
+
+func (s *Sheet) writeJSON(w io.Writer, batches iter.Seq[[]Row]) error {
+	out := jsonWriter{encoder: jsontext.NewEncoder(w, jsontext.AllowInvalidUTF8(true))}
 	names := s.header()
-	rows := make([]string, len(s.Rows))
-	for i := range s.Rows {
-		members := make([]string, len(names))
-		for k, cell := range s.cells(&s.Rows[i]) {
-			if v, ok := cell.(float64); ok {
-				members[k] = fmt.Sprintf("%q:%s", names[k], cmp.Or(formatPlain(v), "null"))
-				continue
-			}
-			text, err := json.Marshal(cell)
-			if err != nil {
-				return err
-			}
-			members[k] = fmt.Sprintf("%q:%s", names[k], text)
+	out.write(jsontext.BeginArray)
+	for row := range eachRow(batches) {
+		out.write(jsontext.BeginObject)
+		texts := row.textCells()
+		for i, text := range texts {
+			out.write(jsontext.String(names[i]), jsontext.String(text))
 		}
-		if s.Rows[i].warnings != nil {
-			list, err := json.Marshal(s.Rows[i].warnings, jsontext.AllowInvalidUTF8(true)) // a warning can quote the input
-			if err != nil {
-				return err
-			}
-			members = append(members, `"warnings":`+string(list))
+		for i, v := range s.numberCells(row) {
+			out.write(jsontext.String(names[len(texts)+i]), jsonNumber(v))
 		}
-		rows[i] = "{" + strings.Join(members, ",") + "}"
+		if row.warnings != nil {
+			out.write(jsontext.String("warnings"), jsontext.BeginArray)
+			for _, text := range row.warnings {
+				out.write(jsontext.String(text))
+			}
+			out.write(jsontext.EndArray)
+		}
+		out.write(jsontext.EndObject)
 	}
-	_, err := fmt.Fprintf(w, "[%s]\n", strings.Join(rows, ","))
-	return err
+	out.write(jsontext.EndArray)
+	return out.err
+}
+
+func jsonNumber(v float64) jsontext.Token {
+	if math.IsNaN(v) || math.IsInf(v, 0) {
+		return jsontext.Null
+	}
+	return jsontext.Float(rounded(v))
+}
+
+// jsonWriter writes tokens until the first error.
+type jsonWriter struct {
+	encoder *jsontext.Encoder
+	err     error
+}
+
+func (w *jsonWriter) write(tokens ...jsontext.Token) {
+	for _, token := range tokens {
+		if w.err == nil {
+			w.err = w.encoder.WriteToken(token)
+		}
+	}
 }

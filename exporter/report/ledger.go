@@ -27,12 +27,12 @@ type ledger struct {
 	// counts in the preceding span, as a sample does in Prometheus. Chat logs need this, because their
 	// times are often rounded to the minute or hour.
 	startsIncluded bool
+	err            error // set once the report has turned out to be too large; all later snapshots are empty
 }
 
-// snapshot holds metric values at one moment. It has one map for each operand of a KPI formula (see
-// ledger.terms), keyed by label values such as the bot. The map is nil if the operand is not
-// needed at that moment.
-type snapshot []map[string]float64
+// snapshot holds metric values at one moment. For each operand of a KPI formula (see ledger.terms), it has the sums of
+// the groups that existed at that moment (see term.groups). An operand that is not needed at that moment has no sums.
+type snapshot [][]float64
 
 func newLedger(families []metric.Family, q *Query) *ledger {
 	l := &ledger{q: q, parts: make([][2][]int, len(q.KPIs))}
@@ -99,8 +99,13 @@ func (l *ledger) remainingSnapshots() (list []snapshot) {
 // readBefore returns the snapshot 1 ns before a span starts or ends, because midnight already belongs
 // to the next day.
 func (l *ledger) readBefore(boundary int64) snapshot {
+	if l.err != nil {
+		return make(snapshot, len(l.terms))
+	}
 	_, withLists := slices.BinarySearch(l.listBoundaries, boundary)
-	return l.readTerms(max(l.clock(), boundary-1), withLists)
+	s := l.readTerms(max(l.clock(), boundary-1), withLists)
+	l.err = l.q.checkSize(func(kpi int) int { return len(l.terms[l.leadingTerm(kpi)].groups) })
+	return s
 }
 
 // updateTotals replaces the cumulative values in the snapshots with the current ones. It keeps the
@@ -121,13 +126,8 @@ func (l *ledger) read(at int64) snapshot { return l.readTerms(at, true) }
 // readTerms is like read, but can leave out the KPIs that are lists, which make up most of a snapshot.
 func (l *ledger) readTerms(at int64, withLists bool) snapshot {
 	sums := make(snapshot, len(l.terms))
-	for i := range sums {
-		if withLists || !l.terms[i].isList {
-			sums[i] = map[string]float64{}
-		}
-	}
 	for _, a := range l.aggregators {
-		a.read(l.terms, at, sums)
+		a.read(l.terms, at, withLists, sums)
 	}
 	return sums
 }
@@ -141,7 +141,8 @@ func (l *ledger) at(t time.Time) snapshot {
 func (l *ledger) evaluateAll(result *Result) {
 	for kpi := range l.q.KPIs {
 		for i, s := range l.q.spansOf(&l.q.KPIs[kpi]) {
-			if s.From.Before(s.To) {
+			isInGap := result.fromHistory && !result.hasData(s) // such a span has no values, rather than 0
+			if s.From.Before(s.To) && !isInGap {
 				l.evaluate(kpi, i, l.at(s.From), l.at(s.To), result)
 			}
 		}
@@ -153,17 +154,13 @@ func (l *ledger) evaluateAll(result *Result) {
 // counting began.
 func (l *ledger) evaluate(kpi, span int, from, to snapshot, result *Result) {
 	k := &l.q.KPIs[kpi]
-	labels := len(l.q.labels(k))
 	if k.AtEnd() {
 		from = nil
 	}
 	part := l.parts[kpi][0]
 	whole := l.parts[kpi][1]
-	groups := part
-	if whole != nil {
-		groups = whole
-	}
-	for group := range to[groups[0]] {
+	lead := l.leadingTerm(kpi)
+	for _, group := range l.terms[lead].groups[:len(to[lead])] {
 		v, ok := l.sum(part, group, from, to)
 		if whole != nil {
 			n, known := l.sum(whole, group, from, to)
@@ -178,9 +175,17 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, result *Result) {
 			v = min(max(v, k.Bounds[0]), k.Bounds[1])
 		}
 		if ok {
-			result.put(kpi, span, splitLabels(group, labels), v)
+			result.put(cell{kpi, span, group}, v)
 		}
 	}
+}
+
+// leadingTerm returns the term whose groups are the groups of a KPI.
+func (l *ledger) leadingTerm(kpi int) int {
+	if denominator := l.parts[kpi][1]; denominator != nil {
+		return denominator[0]
+	}
+	return l.parts[kpi][0][0]
 }
 
 // sum evaluates the numerator or denominator of a KPI for one group, such as a bot. It adds or
@@ -188,12 +193,13 @@ func (l *ledger) evaluate(kpi, span int, from, to snapshot, result *Result) {
 // returns false if an operand has no series for the group.
 func (l *ledger) sum(terms []int, group string, from, to snapshot) (sum float64, ok bool) {
 	for _, i := range terms {
-		v, ok := to[i][group]
-		if !ok {
+		index, ok := l.terms[i].indexes[group]
+		if !ok || index >= len(to[i]) {
 			return 0, false
 		}
-		if from != nil {
-			v -= from[i][group]
+		v := to[i][index]
+		if from != nil && index < len(from[i]) {
+			v -= from[i][index]
 		}
 		if l.terms[i].series.Minus {
 			v = -v

@@ -25,27 +25,30 @@ func (b *builder) items(kpi int) []item {
 	k := &b.query.KPIs[kpi]
 	by := len(b.query.By)
 	all := map[string]*item{}
-	for _, c := range b.result.cellsOf(kpi, 2*len(b.spans)) {
-		labels := splitLabels(c.group, by+len(k.GroupBy))
+	for _, group := range b.result.values.groups(kpi) {
+		numbers := b.result.values[kpi][group]
+		numbers = numbers[:min(len(numbers), 2*len(b.spans))] // without the chart
+		if !slices.ContainsFunc(numbers, isKnown) {
+			continue
+		}
+		labels := splitLabels(group, by+len(k.GroupBy))
 		values := joinLabels(labels[by:])
-		group := joinLabels(labels[:by])
 		if all[values] == nil {
 			all[values] = &item{values: values}
 		}
 		i := all[values]
-		if !slices.Contains(i.groups, group) {
-			i.groups = append(i.groups, group)
-		}
-		if c.span >= len(b.spans) {
-			i.total += b.result.values[c]
-			i.current = true
+		i.groups = append(i.groups, joinLabels(labels[:by]))
+		for span, v := range numbers {
+			if span >= len(b.spans) && isKnown(v) {
+				i.total += v
+				i.current = true
+			}
 		}
 	}
 	var list []item
 	for _, i := range all {
 		hasRatio := i.current && k.Denominator.Series != nil
 		if i.total > 0 || !k.FreeForm() || hasRatio {
-			slices.Sort(i.groups)
 			list = append(list, *i)
 		}
 	}

@@ -15,7 +15,7 @@ func TestItemsWithEqualTotalsAreAlwaysSortedByName(t *testing.T) {
 	result := &Result{}
 	for channel, rate := range map[string]float64{"app": 0.1, "sms": 0.2, "web": 0.3} {
 		for _, topic := range []string{"billing", "orders", "returns"} {
-			result.put(0, 1, []string{channel, topic}, rate)
+			result.put(cell{0, 1, joinLabels([]string{channel, topic})}, rate)
 		}
 	}
 	b := builder{Report: &Report{result: result}, spans: []timetext.TimeRange{decemberRange(1, 2)}}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// Report is a table of KPI values that compares a period with the previous period.
+// Report is a table of KPI values that compares a period with the previous period. It is not safe for concurrent use.
 type Report struct {
 	Sheet
 	Period     Period
@@ -36,8 +37,8 @@ type Report struct {
 	recontact     time.Duration // see Options.RecontactWindow
 	filter        Pair
 	emptyModules  []emptyModule
-	exportedRows  []Row // the rows of CSV and JSON; see addModules
-	rounded       bool  // the period was rounded to the resolution of the source
+	exportedRows  iter.Seq[[]Row] // calculates the rows of CSV and JSON in batches, because there can be millions
+	rounded       bool            // the period was rounded to the resolution of the source
 	bots          []string
 	perBot        []kpiByBot // data for the summary page; nil if the source does not provide it
 }
@@ -151,7 +152,8 @@ type builder struct {
 	groupStep Step
 	window    time.Duration // the rolling window for unique users
 	spans     []timetext.TimeRange
-	groups    []string // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
+	groups    []string              // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
+	columns   map[string][][]string // see columnsOf
 }
 
 // buildQuery sets b.query to request every KPI in catalog for the period, the previous period and
@@ -171,6 +173,7 @@ func (b *builder) buildQuery(o Options, catalog []*collectors.Module) {
 		}
 	}
 	b.spans = o.Period.Split(b.groupStep)
+	b.columns = map[string][][]string{}
 	if len(o.Windows) == 0 {
 		o.Windows = collectors.Defaults().Session.Windows
 	}

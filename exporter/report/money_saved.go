@@ -167,10 +167,14 @@ func (r *Report) totals(k collectors.KPI) map[string]periodValues {
 		return nil
 	}
 	sums := map[string]periodValues{}
-	for _, c := range r.result.Summary.cellsOf(r.perBot[i].index, len(periodValues{})) {
-		item := k.ItemName(splitLabels(c.group, 1+len(k.GroupBy))[1:])
+	values := r.result.Summary.values
+	kpi := r.perBot[i].index
+	for _, group := range values.groups(kpi) {
+		item := k.ItemName(splitLabels(group, 1+len(k.GroupBy))[1:])
 		sum := sums[item]
-		sum[c.span] += r.result.Summary.values[c]
+		for span := range sum {
+			sum[span] += zeroIfUnknown(values.at(cell{kpi, span, group}))
+		}
 		sums[item] = sum
 	}
 	return sums

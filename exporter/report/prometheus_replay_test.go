@@ -69,7 +69,7 @@ func sample(value float64, labels ...string) *model.Sample {
 // record stores the values of a Result, so that the fake returns them for the corresponding
 // Prometheus queries.
 func (s *fakePrometheus) record(q *Query, a *Result) {
-	for c, v := range a.values {
+	for c, v := range knownCells(a) {
 		k, span := q.KPIs[c.kpi], q.Spans[c.span]
 		query, _ := fakeWriter("").Report(k, span.Length(), q.UserWindow, q.labels(&k)...)
 		end := span.To

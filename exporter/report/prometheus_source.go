@@ -93,8 +93,8 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 			return alert.Bot != "" && !slices.ContainsFunc(result.Pairs, func(p Pair) bool { return p.Bot == alert.Bot && q.Filter.matches(p) })
 		})
 	}
-	for c := range result.values {
-		if !q.KPIs[c.kpi].AtEnd() {
+	for kpi := range result.values {
+		if !q.KPIs[kpi].AtEnd() {
 			return result, nil
 		}
 	}
@@ -143,6 +143,9 @@ func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query,
 				continue
 			}
 			if err := p.queryKPI(ctx, writer, q, i, r, result); err != nil {
+				return err
+			}
+			if err := q.checkSize(func(kpi int) int { return len(result.values[kpi]) }); err != nil {
 				return err
 			}
 		}
@@ -214,7 +217,7 @@ func (p *Prometheus) queryKPI(ctx context.Context, writer QueryWriter, q *Query,
 			if k.Unit == collectors.UnitCount {
 				number = math.Round(number)
 			}
-			result.put(kpi, r.indexes[step], group, number)
+			result.put(cell{kpi, r.indexes[step], joinLabels(group)}, number)
 		}
 	}
 	return nil

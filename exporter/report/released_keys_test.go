@@ -93,16 +93,18 @@ type everyKPISource struct{}
 func (everyKPISource) Read(_ context.Context, q *Query) (*Result, error) {
 	a := &Result{}
 	for i := range q.KPIs {
-		a.put(i, len(q.Spans)-1, make([]string, len(q.KPIs[i].GroupBy)), 1)
+		a.put(cell{i, len(q.Spans) - 1, joinLabels(make([]string, len(q.KPIs[i].GroupBy)))}, 1)
 	}
 	return a, nil
 }
 
 func TestCSVAndJSONKeepReleasedKeys(t *testing.T) {
 	r := makeReport(t, everyKPISource{}, "2026-03-23", "2026-03-23", "UTC")
-	for i := range r.exportedRows {
-		r.exportedRows[i].Item = ""
+	exported := exportedRows(r)
+	for i := range exported {
+		exported[i].Item = ""
 	}
+	setExportedRows(r, exported)
 	lines, err := csv.NewReader(strings.NewReader(render(t, r.CSV))).ReadAll()
 	require.NoError(t, err)
 	var rows []struct{ Module, KPI string }

@@ -169,7 +169,7 @@ func TestGroupedCountsAddUpToPeriodTotal(t *testing.T) {
 		for _, by := range groupings {
 			parts := makeReport(t, simulated(15, shortOr(1.0, 10), nil), "2026-03-22", "2026-04-02", zone, by...)
 			sums := map[string]float64{}
-			for _, r := range parts.Rows {
+			for _, r := range exportedRows(parts) {
 				if !math.IsNaN(r.Value) {
 					sums[r.Module+r.Name()] += r.Value
 				}

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"iter"
 	"math"
 	"slices"
 	"strconv"
@@ -64,17 +65,33 @@ func (s *Sheet) header() []string {
 	return names
 }
 
-// cells returns the values of a row in the order of the header.
-func (s *Sheet) cells(r *Row) []any {
-	list := []any{r.Module, r.withItem(cmp.Or(r.Key, r.KPI)), r.Unit.String()}
-	for _, v := range r.Group {
-		list = append(list, v)
-	}
-	list = append(list, r.Value)
+// textCells returns the cells of a row that precede its numbers, in the order of the header.
+func (r *Row) textCells() []string {
+	return append([]string{r.Module, r.withItem(cmp.Or(r.Key, r.KPI)), r.Unit.String()}, r.Group...)
+}
+
+// numberCells returns the remaining cells of a row.
+func (s *Sheet) numberCells(r *Row) []float64 {
 	if s.Compared {
-		list = append(list, r.Previous)
+		return []float64{r.Value, r.Previous}
 	}
-	return list
+	return []float64{r.Value}
+}
+
+// oneBatch yields all rows at once.
+func (s *Sheet) oneBatch(yield func([]Row) bool) { yield(s.Rows) }
+
+// eachRow yields the rows of all batches.
+func eachRow(batches iter.Seq[[]Row]) iter.Seq[*Row] {
+	return func(yield func(*Row) bool) {
+		for rows := range batches {
+			for i := range rows {
+				if !yield(&rows[i]) {
+					return
+				}
+			}
+		}
+	}
 }
 
 // formatPlain formats v for machine-readable output, without trailing zeros. It returns "" for a

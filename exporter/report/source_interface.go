@@ -1,12 +1,9 @@
 package report
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-	"math"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -109,7 +106,7 @@ type Result struct {
 	usersForgotten  time.Time                        // when the exporter last forgot its users; zero if that is unknown
 	windows         recordedWindows                  // nil unless the source is a History
 	firing          map[alertID][]timetext.TimeRange // when each of the Alerts fired
-	values          map[cell]float64
+	values          kpiValues
 }
 
 // ofSameInput returns a Result without values that describes the same input.
@@ -214,42 +211,4 @@ func (q *Query) earlyEnd(result *Result) (at time.Time, early bool) {
 	}
 	_, missing := result.gap(timetext.TimeRange{From: q.Previous.From, To: at})
 	return at, result.Estimated || !missing // always shorten for Prometheus, which has no unique user count after its last sample
-}
-
-type cell struct {
-	kpi, span int
-	group     string // label values, encoded by joinLabels
-}
-
-// cellsOf returns the cells of a KPI in the first spans. Their order is fixed, so that a sum of their
-// values has the same rounding error in every run.
-func (result *Result) cellsOf(kpi, spans int) []cell {
-	var cells []cell
-	for c := range result.values {
-		if c.kpi == kpi && c.span < spans {
-			cells = append(cells, c)
-		}
-	}
-	slices.SortFunc(cells, func(a, b cell) int { return cmp.Or(strings.Compare(a.group, b.group), cmp.Compare(a.span, b.span)) })
-	return cells
-}
-
-func (result *Result) put(kpi, span int, group []string, v float64) {
-	if result.values == nil {
-		result.values = map[cell]float64{}
-	}
-	if !math.IsNaN(v) {
-		result.values[cell{kpi, span, joinLabels(group)}] = v
-	}
-}
-
-// joinLabels encodes label values as one map key. NUL is a safe separator because label values
-// contain no control characters.
-func joinLabels(values []string) string { return strings.Join(values, "\x00") }
-
-func splitLabels(group string, n int) []string {
-	if n == 0 {
-		return nil
-	}
-	return strings.Split(group, "\x00")
 }

@@ -14,6 +14,9 @@ type term struct {
 	matchers []matcher
 	by       []int // indexes of the labels to group by
 	isList   bool  // the KPI is a list that charts do not need; see hasChartValues
+
+	groups  []string       // the values of the labels to group by, encoded by joinLabels, in the order in which they appeared
+	indexes map[string]int // into groups
 }
 
 type matcher struct {
@@ -24,7 +27,7 @@ type matcher struct {
 
 func newTerm(s collectors.Series, by []metric.Label, users string) term {
 	index := func(l metric.Label) int { return slices.Index(s.Metric.LabelNames(), l.Name) }
-	t := term{series: s}
+	t := term{series: s, indexes: map[string]int{}}
 	for _, l := range by {
 		t.by = append(t.by, index(l))
 	}
@@ -52,6 +55,17 @@ func (t *term) group(labels []string) (group string, matches bool) {
 	return joinLabels(by), true
 }
 
+// indexOf returns the index of a group, which it adds if necessary.
+func (t *term) indexOf(group string) int {
+	i, ok := t.indexes[group]
+	if !ok {
+		i = len(t.groups)
+		t.indexes[group] = i
+		t.groups = append(t.groups, group)
+	}
+	return i
+}
+
 // aggregator reads the series of one metric and adds their values to every term (operand of a KPI
 // formula) that uses the metric.
 type aggregator struct {
@@ -62,7 +76,7 @@ type aggregator struct {
 
 type termGroup struct {
 	term  int
-	group string
+	group int // index into term.groups
 }
 
 // indexNewSeries finds the metric's series that were created since the last call, and records which
@@ -73,20 +87,25 @@ func (a *aggregator) indexNewSeries(terms []term) {
 		var places []termGroup
 		for _, k := range a.terms {
 			if group, matches := terms[k].group(labels); matches {
-				places = append(places, termGroup{k, group})
+				places = append(places, termGroup{k, terms[k].indexOf(group)})
 			}
 		}
 		a.series = append(a.series, places)
 	}
 }
 
-// read adds the values of all series at the given time to a snapshot. It skips the terms for which the
-// snapshot has no map.
-func (a *aggregator) read(terms []term, at int64, to snapshot) {
-	if !slices.ContainsFunc(a.terms, func(i int) bool { return to[i] != nil }) {
+// read adds the values of all series at the given time to a snapshot. It skips the terms of lists unless withLists is set.
+func (a *aggregator) read(terms []term, at int64, withLists bool, to snapshot) {
+	isNeeded := func(i int) bool { return withLists || !terms[i].isList }
+	if !slices.ContainsFunc(a.terms, isNeeded) {
 		return
 	}
 	a.indexNewSeries(terms)
+	for _, i := range a.terms {
+		if isNeeded(i) { // Another family of the same metric, with its retired series, may have added sums already.
+			to[i] = append(to[i], make([]float64, len(terms[i].groups)-len(to[i]))...)
+		}
+	}
 	switch f := a.family.(type) {
 	case metric.Scalars:
 		for i, v := range f.Read(nil, at) {

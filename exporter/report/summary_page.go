@@ -58,16 +58,11 @@ func isTested(k *collectors.KPI) bool { return k.Testable() && hasChartValues(k)
 // botRows returns the per-bot rows of each KPI in the summary query.
 func (b *builder) botRows() (list []kpiByBot) {
 	b.groups = b.findGroups()
-	rowsOf := func(kpi int) []Row {
-		first := len(b.Rows)
-		b.addKPI("", kpi)
-		return b.Rows[first:]
-	}
 	for kpi := 0; kpi < len(b.query.KPIs); kpi++ {
-		k := kpiByBot{KPI: b.query.KPIs[kpi], rows: rowsOf(kpi), index: kpi}
+		k := kpiByBot{KPI: b.query.KPIs[kpi], rows: b.shownRows("", kpi), index: kpi}
 		if isTested(&k.KPI) {
 			kpi++ // see summaryKPIs
-			k.samples = indexSamples(rowsOf(kpi))
+			k.samples = indexSamples(b.shownRows("", kpi))
 		}
 		list = append(list, k)
 	}

@@ -29,7 +29,7 @@ func (s fixedSource) Read(_ context.Context, q *Query) (*Result, error) {
 			}
 			for labels, numbers := range s[name] {
 				for span := range min(len(numbers), len(query.Spans)) {
-					a.put(kpi, span, strings.Split(labels, "|"), numbers[span])
+					a.put(cell{kpi, span, joinLabels(strings.Split(labels, "|"))}, numbers[span])
 				}
 			}
 		}

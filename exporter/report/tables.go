@@ -3,7 +3,6 @@ package report
 import (
 	"cmp"
 	"fmt"
-	"io"
 	"maps"
 	"math"
 	"slices"
@@ -46,24 +45,6 @@ type Cell struct {
 
 func textCell(text string) Cell { return Cell{text, math.NaN()} }
 
-// CSV writes the report like [Sheet.CSV], followed by the rows of the breakdowns.
-func (r *Report) CSV(w io.Writer) error { return r.withBreakdowns().CSV(w) }
-
-// JSON writes the report like [Sheet.JSON], followed by the rows of the breakdowns. If there are warnings
-// about a chat log, a last row lists them.
-func (r *Report) JSON(w io.Writer) error {
-	sheet := r.withBreakdowns()
-	warnings := r.ChatLogWarnings()
-	if len(warnings) > 0 {
-		sheet.Rows = append(slices.Clip(sheet.Rows), r.warningsRow(warnings))
-	}
-	return sheet.JSON(w)
-}
-
-func (r *Report) withBreakdowns() *Sheet {
-	return &Sheet{By: r.By, Compared: r.Compared, Rows: r.exportedRows}
-}
-
 // unlistedColumns returns, for each module, the KPIs that only its breakdowns have.
 func unlistedColumns(catalog []*collectors.Module) (list []*collectors.Module) {
 	for _, module := range catalog {
@@ -100,8 +81,8 @@ func (b *builder) buildTableQuery(o Options, catalog []*collectors.Module) {
 // tables arranges the result of buildTableQuery. It omits the breakdowns that have no data.
 func (b *builder) tables(catalog []*collectors.Module) (list []Table, heatmap *[7][24]float64) {
 	groups := make([][]string, len(b.query.KPIs))
-	for c := range b.result.values {
-		groups[c.kpi] = append(groups[c.kpi], c.group)
+	for kpi := range groups {
+		groups[kpi] = b.result.values.groups(kpi)
 	}
 	kpi := 0
 	for _, module := range catalog {

@@ -61,9 +61,8 @@ func (r *Report) warningLines() [][]string {
 func (r *Report) moduleLines(title string, kpis [][]Row, tables []Table) [][]string {
 	var values, notes [][]string
 	compared := r.isCompared()
-	rows := slices.Concat(slices.DeleteFunc(slices.Clone(kpis), hasNoValues)...)
-	for i := range rows {
-		row := &rows[i]
+	withValues := slices.DeleteFunc(slices.Clone(kpis), hasNoValues)
+	for row := range eachRow(slices.Values(withValues)) {
 		if row.rank >= maxListItems {
 			continue
 		}

@@ -61,9 +61,10 @@ func (in *fileInput) needsEvidence(s *collectors.Signal) bool {
 func totalsByBot(set *collectors.Set, c collectors.Count) map[string]float64 {
 	q := &Query{KPIs: []collectors.KPI{{Numerator: c}}, By: []metric.Label{metric.Bot}}
 	totals := map[string]float64{}
-	for _, term := range newLedger(set.Families(), q).read(set.Clock()) {
-		for bot, v := range term {
-			totals[bot] += v
+	l := newLedger(set.Families(), q)
+	for term, sums := range l.read(set.Clock()) {
+		for i, bot := range l.terms[term].groups {
+			totals[bot] += sums[i]
 		}
 	}
 	return totals

@@ -1,0 +1,64 @@
+package report
+
+import (
+	"maps"
+	"math"
+	"slices"
+	"strings"
+)
+
+// kpiValues holds the values that answer a Query, by the index of the KPI and then by its label values.
+type kpiValues map[int]map[string]spanValues
+
+// spanValues holds one value for each of the first spans of a Query. A missing value is NaN.
+type spanValues []float64
+
+func (v spanValues) at(span int) float64 {
+	if span >= len(v) {
+		return math.NaN()
+	}
+	return v[span]
+}
+
+// cell identifies one of the kpiValues.
+type cell struct {
+	kpi, span int
+	group     string // label values, encoded by joinLabels
+}
+
+// at returns the value of a cell, or NaN if it has none.
+func (v kpiValues) at(c cell) float64 { return v[c.kpi][c.group].at(c.span) }
+
+// groups returns the label values for which a KPI has any value. They are sorted, so that a sum over them has the same
+// rounding error in every run.
+func (v kpiValues) groups(kpi int) []string { return slices.Sorted(maps.Keys(v[kpi])) }
+
+// put sets the value of a cell, unless the value is NaN.
+func (result *Result) put(c cell, v float64) {
+	if math.IsNaN(v) {
+		return
+	}
+	if result.values == nil {
+		result.values = kpiValues{}
+	}
+	if result.values[c.kpi] == nil {
+		result.values[c.kpi] = map[string]spanValues{}
+	}
+	values := result.values[c.kpi][c.group]
+	for len(values) <= c.span {
+		values = append(values, math.NaN())
+	}
+	values[c.span] = v
+	result.values[c.kpi][c.group] = values
+}
+
+// joinLabels encodes label values as one map key. NUL is a safe separator because label values
+// contain no control characters.
+func joinLabels(values []string) string { return strings.Join(values, "\x00") }
+
+func splitLabels(group string, n int) []string {
+	if n == 0 {
+		return nil
+	}
+	return strings.Split(group, "\x00")
+}
