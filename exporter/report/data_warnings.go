@@ -21,7 +21,7 @@ func (r *Report) HistoryNote() string {
 
 // dataWarnings returns the parts of HistoryNote that comparisonNote does not imply.
 func (r *Report) dataWarnings() []string {
-	return nonEmpty([]string{r.expiryNote(), r.holesNote(), r.stallNote(), r.forgottenUsersNote()})
+	return nonEmpty([]string{r.expiryNote(), r.holesNote(), r.stallNote(), r.forgottenUsersNote(), r.otherZoneNote()})
 }
 
 func nonEmpty(texts []string) []string {
@@ -91,6 +91,14 @@ func (r *Report) forgottenUsersNote() string {
 	}
 	return "Users who were last seen before " + r.moment(at) + " are counted again when they return, because the exporter's key " +
 		"was rotated or its state was rebuilt. The numbers of unique and new users are therefore too high."
+}
+
+func (r *Report) otherZoneNote() string {
+	if r.result.otherZoneUntil.IsZero() {
+		return ""
+	}
+	return "Days up to " + r.moment(r.result.otherZoneUntil) + " were recorded in another time zone. Their users are counted by the " +
+		"dates of that zone and can be slightly off, and their busiest times are in that zone too."
 }
 
 // describeRanges names the first few time ranges, and says how many others there are.

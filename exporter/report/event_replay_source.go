@@ -91,10 +91,8 @@ type replay struct {
 // start is called before the first message is applied, which is when the start of the data becomes known.
 func (r *replay) start(first int64) {
 	r.q.adaptTo(Offer{
-		Coverage: []timetext.TimeRange{{From: time.Unix(0, first), To: time.Unix(0, math.MaxInt64)}},
-		CountsUsers: func(s timetext.TimeRange) bool {
-			return s.From.Location().String() == r.Config.Session.Location.String()
-		},
+		Coverage:    []timetext.TimeRange{{From: time.Unix(0, first), To: time.Unix(0, math.MaxInt64)}},
+		CountsUsers: r.q.Period.From.Location().String() == r.Config.Session.Location.String(),
 	})
 	r.end = math.MaxInt64
 	r.books = newBooks(r.set.Families(), r.q, r.set.Clock)

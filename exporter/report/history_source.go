@@ -34,9 +34,9 @@ func (h *History) Reaches(t time.Time) bool {
 }
 
 // Suits reports whether the history can answer for p without a noticeable loss of precision. Otherwise, a report
-// rounds the period, or counts users in a rolling window.
+// rounds the period, or counts users by the days of another time zone.
 func (h *History) Suits(p Period) bool {
-	if isMidnight(p.From) && !h.countsUsers(timetext.TimeRange{From: p.Previous(p.TimeRange).From, To: p.To}) {
+	if isMidnight(p.From) && !h.isInZone(timetext.TimeRange{From: p.Previous(p.TimeRange).From, To: p.To}) {
 		return false
 	}
 	isOnStep := func(t time.Time) bool { return t.Equal(t.Truncate(history.Resolution)) }
@@ -50,8 +50,8 @@ func (h *History) Suits(p Period) bool {
 	return p.endsNow && mayRoundStart && roundingIsNegligible
 }
 
-// countsUsers reports whether all days of s were recorded in the time zone of s.
-func (h *History) countsUsers(s timetext.TimeRange) bool {
+// isInZone reports whether all days of s were recorded in the time zone of s.
+func (h *History) isInZone(s timetext.TimeRange) bool {
 	return !slices.ContainsFunc(h.Files, func(f history.File) bool {
 		return f.Overlaps(streamRange(s)) && !f.InZone(s.From.Location())
 	})
@@ -63,7 +63,7 @@ func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
 	if len(files) == 0 {
 		return nil, ErrNoEvents
 	}
-	q.adaptTo(Offer{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: h.countsUsers})
+	q.adaptTo(Offer{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: true})
 	r := newHistoryReader(h, q)
 	r.start = files[0].From
 	// Later days can still have visits and ratings that belong to the period. The newest day has all bots and channels.

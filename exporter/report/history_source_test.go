@@ -191,14 +191,17 @@ func valueOf(t *testing.T, r *Report, key string) string {
 	return ""
 }
 
-func TestHistoryFromAnotherTimeZoneHasOnlyRollingUsers(t *testing.T) {
+func TestHistoryFromAnotherTimeZoneKeepsItsUsers(t *testing.T) {
 	h := simulatedHistory(t)
 	o := Options{Period: periodOf(t, "2026-03-29", "2026-04-03", endOfSimulation.In(loadZone(t, "Asia/Kolkata")))}
 	require.False(t, h.Suits(o.Period))
 	r := mustMake(t, h, o)
 	require.Equal(t, valueOf(t, mustMake(t, simulated(16, 2, nil), o), "Chats"), valueOf(t, r, "Chats"))
-	require.NotContains(t, render(t, r.CSV), periodKeySuffix)
-	require.Contains(t, r.userNote(), "another time zone")
+	inUTC := mustMake(t, h, Options{Period: periodOf(t, "2026-03-29", "2026-04-03", endOfSimulation)})
+	for _, key := range []string{"Unique users (in period)", "New users (in period)"} {
+		require.Equal(t, valueOf(t, inUTC, key), valueOf(t, r, key), key)
+	}
+	require.Contains(t, r.HistoryNote(), "another time zone")
 }
 
 func TestHistoryRoundsPeriodsThatDoNotStartOnAStep(t *testing.T) {

@@ -126,7 +126,7 @@ func (p *plan) build(offer Offer) {
 	}
 	p.shown = b.catalog
 	p.periodUsers = nil
-	if offer.CountsUsers != nil && isMidnight(o.Period.From) && offer.CountsUsers(o.Period.TimeRange) {
+	if offer.CountsUsers && isMidnight(o.Period.From) {
 		p.shown = withPeriodUsers(b.catalog)
 		p.periodUsers = onlyPeriodUsers(withPeriodUsers(slices.Concat(b.catalog, p.columns)))
 	}

@@ -77,6 +77,6 @@ func (r *Report) userNote() string {
 	case !isMidnight(r.Period.From):
 		return rolling + "the period does not start at midnight."
 	default:
-		return rolling + "some of its days were recorded in another time zone."
+		return rolling + "the events were counted in another time zone."
 	}
 }

@@ -40,9 +40,9 @@ type Offer struct {
 	Coverage []timetext.TimeRange // as in Result
 	// Resolution is the time at whose multiples a span must start and end. It is 0 if any time will do.
 	Resolution time.Duration
-	// CountsUsers reports whether the source can count the unique users of a range that starts at midnight. It
-	// is nil if the source has only rolling windows.
-	CountsUsers func(timetext.TimeRange) bool
+	// CountsUsers says that the source can count the unique users of a range that starts at midnight, and not only those
+	// of rolling windows.
+	CountsUsers bool
 }
 
 // adaptTo changes the spans and the KPIs of the query to suit a source. The source calls it as soon as it knows
@@ -104,6 +104,7 @@ type Result struct {
 	stalls          history.Stalls                   // the times at which events were not counted, because the NATS clock had been ahead
 	userRetention   time.Duration                    // how long inactive users are remembered; 0 if unknown
 	usersForgotten  time.Time                        // when the exporter last forgot its users; zero if that is unknown
+	otherZoneUntil  time.Time                        // the end of the last day that was recorded in another time zone; zero if none was
 	windows         recordedWindows                  // nil unless the source is a History
 	firing          map[alertID][]timetext.TimeRange // when each of the Alerts fired
 	values          kpiValues

@@ -103,7 +103,7 @@ func (a *aggregator) read(terms []term, at int64, withLists bool, to snapshot) {
 	a.indexNewSeries(terms)
 	for _, i := range a.terms {
 		if isNeeded(i) { // Another family of the same metric, with its retired series, may have added sums already.
-			to[i] = append(to[i], make([]float64, len(terms[i].groups)-len(to[i]))...)
+			to[i] = padded(to[i], len(terms[i].groups))
 		}
 	}
 	switch f := a.family.(type) {

@@ -22,14 +22,6 @@ type userCounter struct {
 	lastSpans []*userSpan
 }
 
-// userSpan is a span that starts at midnight.
-type userSpan struct {
-	timetext.TimeRange
-	first, last session.Date
-	end         int64   // if the span ends within a day, the visits that were recorded after this time do not count
-	users       []int64 // by index into userCounter.groups
-}
-
 func newUserCounter() *userCounter {
 	return &userCounter{
 		spans: map[[2]int64]*userSpan{}, byDate: map[session.Date][]*userSpan{}, indexes: map[history.Group]int{}, lastDate: session.Never,
@@ -48,20 +40,11 @@ func (c *userCounter) addSpans(q *Query) {
 		if !isMidnight(s.From) || !s.From.Before(s.To) || isPartOfDay {
 			continue
 		}
-		span := &userSpan{TimeRange: s, first: session.DateOf(s.From), last: session.DateOf(s.To.Add(-time.Nanosecond))}
+		span := &userSpan{first: session.DateOf(s.From), last: session.DateOf(s.To.Add(-time.Nanosecond))}
 		if !isMidnight(s.To) {
 			span.end = boundaryAt(s.To)
 		}
 		c.spans[spanKey(s)] = span
-	}
-}
-
-// dropSpans removes the spans for which drop returns true. It must be called before add.
-func (c *userCounter) dropSpans(drop func(timetext.TimeRange) bool) {
-	for key, s := range c.spans {
-		if drop(s.TimeRange) {
-			delete(c.spans, key)
-		}
 	}
 }
 
@@ -78,14 +61,9 @@ func (c *userCounter) indexOf(g history.Group) int {
 // add adds a visit that was recorded at the given stream time.
 func (c *userCounter) add(group int, date, previous session.Date, recorded, users int64) {
 	for _, s := range c.spansOn(date) {
-		isAfterEnd := s.end != 0 && recorded > s.end
-		if previous >= s.first || isAfterEnd {
-			continue
+		if s.end == 0 || recorded <= s.end {
+			s.add(group, date, previous, users)
 		}
-		for len(s.users) <= group {
-			s.users = append(s.users, 0)
-		}
-		s.users[group] += users
 	}
 }
 
@@ -119,17 +97,18 @@ func (c *userCounter) evaluate(q *Query, result *Result) {
 		}
 	}
 	families, values := c.gauges()
+	cohorts := c.groupsByCohort()
 	l := newLedger(families, q)
 	for i, s := range q.Spans {
 		span := c.spans[spanKey(s)]
 		if span == nil || !result.hasData(s) {
 			continue
 		}
-		for group, list := range values {
-			for _, v := range list {
-				*v = history.Value{}
-				if group < len(span.users) {
-					*v = history.Integer(span.users[group])
+		for _, groups := range cohorts {
+			days := span.daysWithMostUsers(groups)
+			for _, group := range groups {
+				for _, v := range values[group] {
+					*v = history.Integer(span.users(group, days))
 				}
 			}
 		}
@@ -140,6 +119,17 @@ func (c *userCounter) evaluate(q *Query, result *Result) {
 			}
 		}
 	}
+}
+
+// groupsByCohort returns the groups of each bot, channel and cohort. A user can move between them, when the device or
+// browser becomes known.
+func (c *userCounter) groupsByCohort() map[history.Group][]int {
+	cohorts := map[history.Group][]int{}
+	for i, g := range c.groups {
+		cohort := history.Group{Cohort: g.Cohort, Bot: g.Bot, Channel: g.Channel}
+		cohorts[cohort] = append(cohorts[cohort], i)
+	}
+	return cohorts
 }
 
 // gauges returns the gauges of users, with a series for each group that they count. values lists the series of each group.
