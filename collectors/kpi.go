@@ -41,6 +41,9 @@ type KPI struct {
 	// ratings needs them, because a user who changes a rating from before the queried period could
 	// push the value out of range.
 	Bounds []float64
+	// PerVote is set if the KPI is an average over CSAT ratings. It holds the value of a rating for each element of
+	// [VotesByScore], so that reports can calculate the KPI from the distribution that they show.
+	PerVote []float64
 	// Lookback names the events before the queried period on which the KPI depends, apart from its
 	// rolling window. Reports omit the KPI if those events have expired.
 	Lookback Lookback
@@ -288,6 +291,9 @@ func (k KPI) noDirection() KPI { k.NoDirection = true; return k }
 
 // looksBack returns a copy of k with [KPI.Lookback] set.
 func (k KPI) looksBack(l Lookback) KPI { k.Lookback = l; return k }
+
+// perVote returns a copy of k with [KPI.PerVote] set.
+func (k KPI) perVote(values ...float64) KPI { k.PerVote = values; return k }
 
 func (k KPI) bounded(least, greatest float64) KPI {
 	k.Bounds = []float64{least, greatest}

@@ -42,7 +42,7 @@ var (
 		Description: "Average customer satisfaction (CSAT) rating, from 1 (very unsatisfied) to 5 (very satisfied). " +
 			"Only the latest rating of each chat is counted.",
 		Numerator:   NetChange(CSATPoints).withLegacy(AverageFirstScore.Numerator),
-		Denominator: allVotes}.bounded(1, 5).lowIsBad().primary().perChat(csatPoints, csatVotes)
+		Denominator: allVotes}.bounded(1, 5).perVote(1, 2, 3, 4, 5).lowIsBad().primary().perChat(csatPoints, csatVotes)
 	// AverageFirstScore ignores changed ratings. Alerts use it because it is based on counters, so its
 	// value remains right if the exporter loses its state.
 	AverageFirstScore = Mean("", "", UnitScore, All(CSATScore))
@@ -53,7 +53,7 @@ var (
 	SatisfiedUsers = Ratio("Satisfaction rate",
 		"Percentage of CSAT ratings that are 4 or 5 out of 5.",
 		NetChange(CSATVotes).Is("score", 4, 5).withLegacy(All(CSATScore).Without(upTo(CSATScore, 3))),
-		allVotes).formerly("Satisfied users").bounded(0, 1).lowIsBad().perChat(satisfiedVotes, csatVotes)
+		allVotes).formerly("Satisfied users").bounded(0, 1).perVote(0, 0, 0, 1, 1).lowIsBad().perChat(satisfiedVotes, csatVotes)
 	SurveysShown = Number("Surveys shown",
 		"Number of times that a customer satisfaction (CSAT) survey was shown to a user.",
 		All(CSATOffered))
@@ -63,6 +63,14 @@ var (
 
 	allVotes = NetChange(CSATVotes).withLegacy(All(CSATScore))
 )
+
+// VotesByScore returns the rows of the CSAT distribution as separate KPIs, from the lowest score to the highest.
+func VotesByScore() (list []KPI) {
+	for _, value := range CSATVotes.Label("score").Values {
+		list = append(list, countOf(NetChange(CSATVotes).Is("score", value)))
+	}
+	return list
+}
 
 // The numerators and denominators of the KPIs for a single chat.
 var (

@@ -74,12 +74,14 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	}
 	p.perBot.result = b.result.Summary
 	if p.perBot.result != nil {
+		p.perBot.averageDistribution()
 		b.perBot = p.perBot.botRows()
 		b.bots = p.perBot.groups
 	}
 	if !o.Detailed {
 		b.result.firing = nil // only detailed reports show when each alert started
 	}
+	b.averageDistribution()
 	b.addModules(b.catalog, p.columns, p.periodUsers)
 	p.tables.result = b.result.Tables
 	if p.tables.result != nil {
@@ -154,6 +156,8 @@ type builder struct {
 	spans     []timetext.TimeRange
 	groups    []string              // the bots, channels or (bot, channel) pairs to group by, encoded by joinLabels
 	columns   map[string][][]string // see columnsOf
+
+	distribution *distribution // nil if no KPI needs it
 }
 
 // buildQuery sets b.query to request every KPI in catalog for the period, the previous period and
@@ -194,4 +198,5 @@ func (b *builder) buildQuery(o Options, catalog []*collectors.Module) {
 			b.query.KPIs = append(b.query.KPIs, b.filter.restrict(catalog[i].KPIs[k]))
 		}
 	}
+	b.addDistribution()
 }
