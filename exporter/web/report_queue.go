@@ -21,9 +21,7 @@ const (
 	// pollGrace is how long a browser that received a progress page still counts as a client of the job.
 	pollGrace = 5 * time.Second
 
-	shortCacheTime = 5 * time.Second // for results that can still change
-	longCacheTime  = time.Hour       // for periods that ended at least settleTime ago
-	settleTime     = 5 * time.Minute // allows for the scrape interval and for clock differences
+	minCacheTime = 5 * time.Second
 )
 
 // ReportConfig configures a Reporter.
@@ -93,16 +91,13 @@ func newReportKey(s selection, now time.Time) (reportKey, error) {
 	return key, err
 }
 
-// cacheTime returns how long a result stays in the cache, given how long its calculation took.
-func (k *reportKey) cacheTime(result *reportResult, took time.Duration) time.Duration {
-	switch {
-	case result.err != nil:
+// cacheTime returns how long a result stays in the cache, given how long its calculation took. Even a report on a past
+// period can change, for example when its warning about an outage no longer applies.
+func (r *reportResult) cacheTime(took time.Duration) time.Duration {
+	if r.err != nil {
 		return pollGrace // long enough for a browser that is between two progress pages
-	case k.period.To.IsZero() || time.Since(result.end) < settleTime:
-		return max(shortCacheTime, 4*took) // so that a page that is constantly reloaded cannot keep a CPU core busy
-	default:
-		return longCacheTime
 	}
+	return max(minCacheTime, 4*took) // so that a page that is constantly reloaded cannot keep a CPU core busy
 }
 
 // reportJob is the calculation of one report.
@@ -192,7 +187,7 @@ func (r *Reporter) run(ctx context.Context, j *reportJob, e Engine) {
 		return // The job was abandoned, or the cache was reset.
 	}
 	delete(r.jobs, j.key)
-	j.expires = time.Now().Add(j.key.cacheTime(&j.result, took))
+	j.expires = time.Now().Add(j.result.cacheTime(took))
 	r.cache = append(r.cache, j)
 	size := 0
 	for _, cached := range r.cache {

@@ -1,7 +1,6 @@
 package web
 
 import (
-	"context"
 	"net/http"
 	"strings"
 	"testing"
@@ -10,20 +9,14 @@ import (
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
-func TestCacheTimeDependsOnTheAgeAndTheCostOfAReport(t *testing.T) {
+func TestCacheTimeDependsOnTheCostOfAReport(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		key, err := newReportKey(selection{from: "1999-11", to: "1999-11"}, time.Now().UTC())
 		require.NoError(t, err)
-		recent := &reportResult{end: time.Now().Add(-5*time.Minute + 1)}
-		assert.Equal(t, 5*time.Second, key.cacheTime(recent, time.Second))
-		assert.Equal(t, time.Hour, key.cacheTime(&reportResult{end: recent.end.Add(-1)}, time.Second))
-		assert.Equal(t, 5*time.Second, key.cacheTime(&reportResult{err: errReportFailed}, time.Minute))
+		assert.Equal(t, 5*time.Second, new(reportResult).cacheTime(time.Second))
+		assert.Equal(t, 5*time.Second, (&reportResult{err: errReportFailed}).cacheTime(time.Minute))
 		tomorrow, err := newReportKey(key.selection, time.Now().UTC().AddDate(0, 0, 1))
 		require.NoError(t, err)
 		assert.NotEqual(t, key, tomorrow)
@@ -32,20 +25,6 @@ func TestCacheTimeDependsOnTheAgeAndTheCostOfAReport(t *testing.T) {
 		s.takes = time.Minute
 		s.get("from=7d")
 		assert.Equal(t, 4*time.Minute, time.Until(s.reporter.cache[0].expires))
-	})
-}
-
-func TestShortenedReportCanStillChange(t *testing.T) {
-	inReportBubble(t, func(t *testing.T, s *reportServer) {
-		events := &report.Events{Config: collectors.Defaults(), Run: func(_ context.Context, set *collectors.Set) (time.Time, error) {
-			set.Apply(s.firstEvent.UnixNano(), &event.Event{Kind: event.MessageUser, Bot: "shop", Channel: "web", Chat: "c"}, nil)
-			return time.Now().AddDate(0, 0, -9), nil
-		}}
-		s.reporter.cfg.Make = func(ctx context.Context, o report.Options, _ func(_, _ uint64)) (*report.Report, error) {
-			return report.Make(ctx, events, o)
-		}
-		require.Equal(t, http.StatusOK, s.get("").Code)
-		assert.Equal(t, shortCacheTime, time.Until(s.reporter.cache[0].expires))
 	})
 }
 

@@ -34,7 +34,6 @@ var errReportFailed = &ReportError{http.StatusInternalServerError, "The report f
 type reportResult struct {
 	files    map[string][]byte // by format
 	fileName string            // without an extension
-	end      time.Time         // end of the period
 	err      *ReportError
 }
 
@@ -104,7 +103,8 @@ func (r *Reporter) explain(ctx context.Context, err error) *ReportError {
 	case ctx.Err() != nil:
 		r.cfg.Log.Error("failed to calculate report", "err", err, "timeout", reportTimeout)
 		return &ReportError{http.StatusGatewayTimeout, "The report took too long", fmt.Sprintf(
-			"The calculation was stopped after %.0f minutes. Choose a shorter period, or run bot-exporter report.", reportTimeout.Minutes())}
+			"The calculation was stopped after %.0f minutes. Choose a shorter period, or run bot-exporter report --storage.path=DIR.",
+			reportTimeout.Minutes())}
 	case errors.As(err, &message):
 		return message
 	case errors.As(err, &noData):
@@ -124,10 +124,7 @@ func (r *Reporter) explain(ctx context.Context, err error) *ReportError {
 func renderReport(r *report.Report, c report.Controls) (reportResult, error) {
 	c.Bots = union(c.Bots, r.Bots)
 	c.Channels = union(c.Channels, r.Channels)
-	result := reportResult{files: map[string][]byte{}, fileName: reportFileName(r.Period, c.Bot, c.Channel), end: r.Period.To}
-	if r.ShortenedPeriodNote() != "" { // the rest of the data can still arrive
-		result.end = time.Now()
-	}
+	result := reportResult{files: map[string][]byte{}, fileName: reportFileName(r.Period, c.Bot, c.Channel)}
 	for format, write := range map[string]func(io.Writer) error{
 		"html": func(w io.Writer) error { return r.Page(w, c) }, "csv": r.CSV, "json": r.JSON,
 	} {

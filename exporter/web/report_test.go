@@ -123,15 +123,12 @@ func TestReportFormatsShareOneCalculation(t *testing.T) {
 	})
 }
 
-func TestReportIsCachedLongerForPastPeriods(t *testing.T) {
-	for query, lifetime := range map[string]time.Duration{
-		"": longCacheTime, "from=1999-12&to=1999-12": longCacheTime, "from=yesterday&to=yesterday": longCacheTime,
-		"from=7d": shortCacheTime, "from=today": shortCacheTime, "from=14d&to=7d": shortCacheTime, "from=today&to=11:59": shortCacheTime,
-	} {
+func TestReportIsCachedOnlyBriefly(t *testing.T) {
+	for _, query := range []string{"", "from=1999-12&to=1999-12", "from=7d", "from=today&to=11:59"} {
 		t.Run(query, func(t *testing.T) {
 			inReportBubble(t, func(t *testing.T, s *reportServer) {
 				require.Equal(t, http.StatusOK, s.get(query).Code)
-				time.Sleep(lifetime - time.Second)
+				time.Sleep(minCacheTime - time.Second)
 				s.get(query)
 				require.EqualValues(t, 1, s.started.Load(), "the result must still be cached")
 				time.Sleep(2 * time.Second)
