@@ -61,8 +61,9 @@ var runCommands = []manual.Command{
 
 var analyzeCommands = []manual.Command{
 	{Name: "report", Examples: []manual.Example{
-		example("Write a report on last week (Monday to Sunday), using the metrics in Prometheus. A new installation has no data "+
-			"for last week, so add --from with the date of your first events.",
+		example("Write a report on last week (Monday to Sunday), using the exporter's history.",
+			"bot-exporter report --storage.path=/var/lib/bot-exporter --output=week.html"),
+		example("Write the same report, using the metrics in Prometheus.",
 			"bot-exporter report --prometheus.url=http://127.0.0.1:9090 --output=week.html"),
 		example("Print last week's KPIs from an event file for each bot, as CSV. For another period, add --from.",
 			"bot-exporter report --by=bot --format=csv events.ndjson"),

@@ -50,7 +50,7 @@ type reportHandler struct {
 func newReportHandler(e Engine, r *Reporter) http.Handler {
 	if r == nil {
 		return http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
-			http.Error(w, "the report page is disabled by --no-web.report; use the command bot-exporter report instead", http.StatusNotFound)
+			http.Error(w, "the report page is disabled by --no-web.report; run bot-exporter report --storage.path=DIR instead", http.StatusNotFound)
 		})
 	}
 	return limitConcurrency(maxReportRequests, compressed(reportHandler{r, e}))

@@ -59,7 +59,7 @@ type Options struct {
 	Windows         []time.Duration // rolling windows for unique users; empty selects the defaults
 	ConnectionFlags []string        // non-default flags that other commands need to reach the stream
 	SettingFlags    []string        // flags that make other commands count events like this exporter
-	ReportFlags     []string        // further flags of that kind, which only the report command has
+	ReportFlags     []string        // flags that make the report command read the history
 	Receiver        *url.URL        // URL of the receiver in this process; may be nil
 	SendCommand     string          // shell command that sends a sample event to that receiver
 	TypePrefix      string          // prefix of event types; empty selects the default

@@ -409,7 +409,7 @@ func TestDisabledReportPageNamesItsFlag(t *testing.T) {
 	w := httptest.NewRecorder()
 	pages.ServeHTTP(w, httptest.NewRequest(http.MethodGet, "/report", http.NoBody))
 	require.Equal(t, http.StatusNotFound, w.Code)
-	require.Equal(t, "the report page is disabled by --no-web.report; use the command bot-exporter report instead\n", w.Body.String())
+	require.Equal(t, "the report page is disabled by --no-web.report; run bot-exporter report --storage.path=DIR instead\n", w.Body.String())
 }
 
 func TestPostedEventsArePointedToTheReceiver(t *testing.T) {

@@ -1,6 +1,7 @@
 package cli
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -83,9 +84,10 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 		switch {
 		case err == nil:
 			cfg = cfg.InheritFrom(fingerprint)
-		// A path without a readable checkpoint is an error, unless it comes from the environment.
-		// Container images set the variable even if there is no state.
-		case !Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath):
+		case Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath): // Container images set the variable even if there is no state.
+		case errors.Is(err, exporter.ErrNoCheckpoint): // The status page suggests the flag as soon as the exporter has started.
+			warn(fmt.Sprintf("--storage.path=%s is ignored, because the exporter has not written a checkpoint yet", *f.storagePath))
+		default:
 			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.storagePath, err)
 		}
 	}

@@ -57,8 +57,10 @@ func TestStoredSettingsComeFromTheNewestCheckpoint(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: "data/checkpoints"})
 	require.NoError(t, err)
 	defer store.Close()
-	_, err = f.Config(nil)
-	require.EqualError(t, err, "--storage.path=data: "+exporter.ErrNoCheckpoint.Error())
+	var warning string
+	_, err = f.Config(func(text string) { warning = text })
+	require.NoError(t, err)
+	assert.Equal(t, "--storage.path=data is ignored, because the exporter has not written a checkpoint yet", warning)
 
 	t.Setenv("BOT_EXPORTER_STORAGE_PATH", "data")
 	_, err = f.Config(nil)

@@ -55,8 +55,7 @@ func ConnectionFlags(conn jetstream.Config, source jetstream.Options) (flags []s
 // exporter that was started with these flags and has the configuration cfg. The flags work in any
 // directory.
 //
-// They name the time zone and the configuration file instead of --storage.path, which fails before
-// the first checkpoint and which only the exporter's user may read.
+// They name the time zone and the configuration file instead of --storage.path, which only the exporter's user may read.
 func (f *SettingFlags) SuggestedFlags(cfg config.Config) (flags []string) {
 	if zone := cfg.KPIs.Session.Location; zone != time.UTC {
 		flags = append(flags, "--time.zone="+ShellQuote(zone.String()))
@@ -73,7 +72,7 @@ func (f *SettingFlags) SuggestedStoragePath() []string {
 	if f.storagePath == nil || *f.storagePath == "" || Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath) {
 		return nil
 	}
-	return []string{"--storage.path=" + ShellQuote(absolutePath(*f.storagePath))}
+	return StoragePathFlag(*f.storagePath)
 }
 
 // LegacySettingFlags returns --storage.path if the exporter with that data directory keeps the chat
@@ -82,7 +81,12 @@ func LegacySettingFlags(storagePath string) []string {
 	if fingerprint, err := storedFingerprint(storagePath); err != nil || !config.Defaults().WithFingerprint(fingerprint).Legacy {
 		return nil
 	}
-	return []string{"--storage.path=" + ShellQuote(absolutePath(storagePath))}
+	return StoragePathFlag(storagePath)
+}
+
+// StoragePathFlag returns the shell-quoted --storage.path for a data directory.
+func StoragePathFlag(path string) []string {
+	return []string{"--storage.path=" + ShellQuote(absolutePath(path))}
 }
 
 // WithAbsolutePaths returns a copy of conn whose file names work in any directory.

@@ -185,7 +185,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 	d.webOptions.Log = log
 	d.webOptions.Windows = d.cfg.KPIs.Session.Windows
-	d.webOptions.ReportFlags = cli.LegacySettingFlags(d.storagePath)
+	d.webOptions.ReportFlags = cli.StoragePathFlag(d.storagePath)
 	if d.httpReload {
 		d.webOptions.Reload = reload
 	}
