@@ -212,7 +212,7 @@ func TestReportQueriesFollowThePrometheusFlags(t *testing.T) {
 }
 
 func TestReportFormatFollowsTheFileExtension(t *testing.T) {
-	for name, begins := range map[string]string{"week.htm": "<!doctype html>", "week.HTML": "<!doctype html>", "week.Csv": "module,", "week.txt": "Monday, 2 March 2026\n"} {
+	for name, begins := range map[string]string{"week.htm": "<!doctype html>", "week.HTML": "<!doctype html>", "week.Csv": "module,", "week.txt": "WARNINGS ABOUT THE INPUT\n"} {
 		t.Run(name, func(t *testing.T) {
 			output := filepath.Join(t.TempDir(), name)
 			code, _, text := runCommand(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--output="+output)
@@ -285,7 +285,7 @@ func TestCommandsReportThatNATSIsUnreachable(t *testing.T) {
 }
 
 func TestReportExplainsCutPeriodsOnStandardError(t *testing.T) {
-	const note = "bot-exporter: both periods were shortened because there are no events after 2 March 2026, 18:00; the report compares "
+	const note = "bot-exporter: Both periods were shortened, because there are no events after 2 March 2026, 18:00. The report compares "
 	const event = `{"specversion":"1.0","id":"%s","source":"/b","type":"bot.message.user","time":"%[1]s","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}` + "\n"
 	events := writeTempFile(t, "events", fmt.Sprintf(event, "2026-02-27T00:00:00Z")+fmt.Sprintf(event, "2026-02-28T00:00:00Z")+
 		fmt.Sprintf(event, "2026-03-01T00:00:00Z")+fmt.Sprintf(event, "2026-03-01T20:00:00Z")+fmt.Sprintf(event, "2026-03-02T18:00:00Z"))
@@ -302,7 +302,7 @@ func TestReportExplainsCutPeriodsOnStandardError(t *testing.T) {
 			code, out, stderr := runCommand(t, "", "report", events, "--from="+c.day, "--to="+c.day, "--format="+c.format)
 			require.Zero(t, code, stderr)
 			require.Equal(t, c.notes, strings.Count(stderr, note), stderr)
-			require.NotContains(t, out, "both periods were shortened", "this note must appear only on standard error")
+			require.Equal(t, c.day == "2026-03-02", strings.Contains(out, "Both periods were shortened"), "the warning in the report")
 		})
 	}
 }

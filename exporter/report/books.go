@@ -16,14 +16,14 @@ type BadlyRated struct {
 // the history share it, so that they give the same values.
 type books struct {
 	q          *Query
-	ledgers    []*ledger // for the query, its Summary and its Tables
+	ledgers    []*ledger // for the query, its Summary, its Tables and its Events
 	users      *userCounter
 	badlyRated []BadlyRated // for each span of the summary that is not for charts; nil unless it is requested
 }
 
 func newBooks(families []metric.Family, q *Query, clock func() int64) *books {
 	b := &books{q: q, users: newUserCounter()}
-	for _, query := range []*Query{q, q.Summary, cmp.Or(q.Tables, &Query{})} {
+	for _, query := range []*Query{q, q.Summary, cmp.Or(q.Tables, &Query{}), cmp.Or(q.Events, &Query{})} {
 		l := newLedger(families, query)
 		l.clock = clock
 		b.ledgers = append(b.ledgers, l)
@@ -66,8 +66,9 @@ func (b *books) evaluate(result *Result) error {
 	}
 	result.Summary = result.ofSameInput()
 	result.Tables = result.ofSameInput()
+	result.Events = result.ofSameInput()
 	result.Summary.BadlyRated = b.badlyRated
-	for i, to := range []*Result{result, result.Summary, result.Tables} {
+	for i, to := range []*Result{result, result.Summary, result.Tables, result.Events} {
 		b.ledgers[i].evaluateAll(to)
 		b.users.evaluate(b.ledgers[i].q, to)
 	}

@@ -101,16 +101,6 @@ func (r *Report) chatLog() *ChatLog {
 	return r.result.file.chatLog
 }
 
-const warningsTitle = "Warnings about the input"
-
-// ChatLogWarnings returns the warnings about how a chat log was read, or nil for any other input.
-func (r *Report) ChatLogWarnings() []string {
-	if r.result.file == nil {
-		return nil
-	}
-	return r.result.file.warnings
-}
-
 // LayoutNotes returns the reason for each KPI that is unknown because the layout of a chat log dictates it. CSV and
 // JSON have no place for these reasons, so the caller must show them.
 func (r *Report) LayoutNotes() (notes []string) {

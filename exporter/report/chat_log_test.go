@@ -65,7 +65,7 @@ func TestLengthOfChatsIsUnknownIfRowsAreChats(t *testing.T) {
 		map[string]string{"User messages per chat": "", "Average chat duration": "", "Average bot response time": "2", "Containment rate": "1"})
 }
 
-func TestTextAndJSONHaveTheWarningsAboutAChatLog(t *testing.T) {
+func TestAllFormatsHaveTheWarningsAboutAChatLog(t *testing.T) {
 	withWarnings := func(log *ChatLog, texts ...string) *Report {
 		return questionsAndAnswers().report(t, func(e *Events, o *Options) {
 			e.ChatLog, e.FromFile = log, true
@@ -78,8 +78,8 @@ func TestTextAndJSONHaveTheWarningsAboutAChatLog(t *testing.T) {
 	require.Contains(t, render(t, warned.JSON), `,{"module":"Warnings","kpi":"Warnings about the input","unit":"count",`+
 		`"day":"2026-03-02","bot":"","value":2,"previous":null,"warnings":["First.","Second."]}]`)
 	require.NotContains(t, render(t, plain.JSON), "Warnings")
-	require.Equal(t, render(t, plain.CSV), render(t, warned.CSV))
-	require.NotContains(t, render(t, withWarnings(nil, "First.").Table), "First.", "event file")
+	require.Contains(t, render(t, warned.CSV), render(t, plain.CSV)+"Warnings,Warning: First.,count,2026-03-02,,1,")
+	require.Contains(t, render(t, withWarnings(nil, "First.").Table), "First.", "event file")
 }
 
 func TestSignalThatSeveralKPIsNeedIsNamedOnce(t *testing.T) {

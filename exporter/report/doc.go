@@ -3,12 +3,12 @@
 // A report is built in four steps:
 //
 //  1. A Period is split into days, weeks or months, and each span is paired with a span of the previous period (period.go).
-//  2. A Source computes the KPIs for each span, either by querying Prometheus (prometheus_source.go) or by replaying events
-//     (event_replay_source.go).
+//  2. A Source computes the KPIs for each span, by reading the exporter's history (history_source.go), by querying Prometheus
+//     (prometheus_source.go) or by replaying events (event_replay_source.go).
 //  3. Make arranges the values in a Sheet (build_rows.go), which is rendered by csv.go, json.go, text_table.go or html.go.
-//     A detailed report also has the breakdowns that the modules declare (tables.go).
+//     A detailed report also has the breakdowns that the modules declare (tables.go). Every format has the same warnings (warnings.go).
 //  4. The table and the HTML page start with a one-page summary by bot (summary_page.go, significant_changes.go, money_saved.go).
 //
-// KPI definitions come from the catalog in package collectors. Both sources must give the same report for the same events, and a
+// KPI definitions come from the catalog in package collectors. All sources must give the same report for the same events, and a
 // period with incomplete data must never be compared with a complete period.
 package report

@@ -25,7 +25,7 @@ type Events struct {
 	// later than the last event. Its counts belong to the time at which the events end.
 	Finish func(*collectors.Set)
 	// Notes, if set, is called after Run. It returns a description of the input and the warnings about
-	// it, as plain text for the HTML report. The text and JSON reports also have the warnings about a chat log.
+	// it, as plain text.
 	Notes func() (about, warnings []string)
 	// Expired, if set, is called after Run. It reports whether the stream has lost its oldest events.
 	Expired func() bool
@@ -175,8 +175,5 @@ func (e *Events) describeInput(set *collectors.Set, until time.Time, result *Res
 	result.userRetention = e.Config.Session.Retention
 	if e.Notes != nil {
 		result.About, result.Warnings = e.Notes()
-	}
-	if e.ChatLog != nil {
-		result.file.warnings = result.Warnings
 	}
 }

@@ -42,12 +42,8 @@ func TestExpiredEventsOmitWhatWouldBeWrong(t *testing.T) {
 				row := &rows[slices.IndexFunc(rows, func(row Row) bool { return row.KPI == kpi })]
 				require.Equal(t, want, [2]string{formatPlain(row.Value), formatPlain(row.Previous)}, kpi)
 			}
-			require.Equal(t, c.note == "", r.HistoryNote() == "", r.HistoryNote())
+			require.Equal(t, c.note == "", warningText(r) == "", warningText(r))
 			require.Contains(t, render(t, r.Table), c.note)
-			if !c.expired { // the subtitle says enough
-				c.note = "because there are no events before 12 November 2026, 00:00."
-				require.Empty(t, r.result.Warnings)
-			}
 			require.Contains(t, render(t, r.HTML), c.note)
 		})
 	}

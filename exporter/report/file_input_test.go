@@ -173,7 +173,7 @@ func TestShortenedPeriodIncludesTheLastChat(t *testing.T) {
 	last := logStart.AddDate(0, 0, 3)
 	l.exchange(last, "shop", "a")
 	r := l.report(t, func(_ *Events, o *Options) { o.Period = PeriodOf(last, last, time.UTC) })
-	require.NotEmpty(t, r.ShortenedPeriodNote())
+	require.NotEmpty(t, r.earlyEndNote())
 	requireValues(t, r, map[string]string{"Chats": "1", "Containment rate": "1"})
 }
 
@@ -188,7 +188,7 @@ func TestChatLogIncludesEventsAtMidnight(t *testing.T) {
 func TestWholeFileHasNoComparison(t *testing.T) {
 	for _, by := range [][]string{nil, {"day"}} {
 		r := questionsAndAnswers().report(t, func(_ *Events, o *Options) { o.By = by })
-		require.Empty(t, r.ShortenedPeriodNote())
+		require.Empty(t, r.earlyEndNote())
 		for _, text := range []string{render(t, r.Table), render(t, r.HTML)} {
 			require.Contains(t, text, "The chat log runs from 2 March 2026, 09:00 to 4 March 2026, 17:00.")
 			require.NotContains(t, text, "previous")

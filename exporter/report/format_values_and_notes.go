@@ -129,16 +129,6 @@ func (r *Report) comparisonGap() (gap timetext.TimeRange, ok bool) {
 	return gap, ok
 }
 
-// ShortenedPeriodNote returns a note if the report's period was cut short because the data ends
-// early, and "" otherwise. CSV and JSON have no place for this note, so the caller must show it.
-func (r *Report) ShortenedPeriodNote() string {
-	if !r.truncated {
-		return ""
-	}
-	return fmt.Sprintf("both periods were shortened because %s; the report compares %s with %s",
-		r.describeGap(timetext.TimeRange{From: r.Period.To}), rangeName(r.Period.TimeRange), rangeName(r.Period.Previous(r.Period.TimeRange)))
-}
-
 // title names the period and the filter.
 func (r *Report) title() string {
 	return strings.TrimSuffix(rangeName(r.Period.TimeRange)+", "+r.filter.describe(), ", ")
@@ -160,11 +150,7 @@ func (r *Report) comparisonNote() string {
 	if gap, ok := r.comparisonGap(); ok {
 		return "The report has no comparison with the previous period, because " + r.describeGap(gap) + "."
 	}
-	text := "The previous period is " + rangeName(r.Period.Previous(r.Period.TimeRange)) + "."
-	if r.truncated {
-		text += " Both periods were shortened, because " + r.describeGap(timetext.TimeRange{From: r.Period.To}) + "."
-	}
-	return text
+	return "The previous period is " + rangeName(r.Period.Previous(r.Period.TimeRange)) + "."
 }
 
 // describeGap returns a phrase that describes a gap in the data.
@@ -193,13 +179,10 @@ func (r *Report) notes() (list []string) {
 	if r.result.Estimated {
 		list = append(list, "The values are estimates from Prometheus, so small counts can be slightly off.")
 	}
-	if r.rounded {
-		list = append(list, "The period was rounded to the nearest quarter of an hour, which is the resolution of the exporter's history.")
+	if r.rounded && r.roundingNote() == "" {
+		list = append(list, roundedPeriod)
 	}
 	if note := r.userNote(); note != "" {
-		list = append(list, note)
-	}
-	if note := r.MissingWindowNote(); note != "" && r.showsRollingUsers() {
 		list = append(list, note)
 	}
 	reported, _ := r.comparisonGap()

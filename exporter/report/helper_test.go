@@ -3,6 +3,7 @@ package report
 import (
 	"math"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
@@ -49,3 +50,5 @@ func knownCells(result *Result) map[cell]float64 {
 	}
 	return cells
 }
+
+func warningText(r *Report) string { return strings.Join(r.Warnings, " ") }

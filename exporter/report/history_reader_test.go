@@ -15,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // decemberHistory returns a history with a message every six hours from 7 to 11 December. The last file is 11 December.
@@ -32,30 +33,31 @@ func TestHistoryKnowsItsExtent(t *testing.T) {
 	h := History{Files: []history.File{{Label: history.Label{Range: streamRange(decemberRange(8, 9))}}}}
 	assert.True(t, h.Reaches(inDecember(9)))
 	assert.False(t, h.Reaches(inDecember(9).Add(1)))
-	week := weekReport(nil).Period
-	assert.False(t, h.HasDataBefore(inDecember(8).Add(time.Second), week))
-	assert.True(t, h.HasDataBefore(inDecember(8).Add(time.Second+1), week), "the previous period needs the file")
-	assert.False(t, h.HasDataBefore(inDecember(20), PeriodOf(inDecember(16), inDecember(16), time.UTC)))
-	afternoon := periodOf(t, "2026-12-08 18:00", "2026-12-08 20:00", pageNow)
-	assert.False(t, h.HasDataBefore(inDecember(8.5), afternoon))
+	startsAt := func(from time.Time) stream.Extent { return stream.Extent{From: from, Messages: 1} }
+	assert.True(t, h.IsInStream(inDecember(7), startsAt(inDecember(8).Add(time.Second))))
+	assert.False(t, h.IsInStream(inDecember(7), startsAt(inDecember(8).Add(time.Second+1))))
+	assert.True(t, h.IsInStream(inDecember(9), startsAt(inDecember(20))))
+	assert.True(t, h.IsInStream(inDecember(8.75), startsAt(inDecember(8.5))))
+	assert.False(t, h.IsInStream(inDecember(7), stream.Extent{}), "an empty stream")
 }
 
-func TestHistorySuitsPeriodsWhoseTimesNobodyChose(t *testing.T) {
+func TestOnlyTimesThatNobodyChoseTolerateRounding(t *testing.T) {
 	for flags, want := range map[[2]string]bool{
 		{"375m", ""}: true, {"374m", ""}: false, {"2d", "now"}: true, {"2d", "now+1h"}: true, {"2d", "1d"}: false, {"2d", "10:07"}: false,
 		{"01:15", ""}: true, {"01:16", ""}: false, {"01:15", "01:30"}: true, {"01:15", "09:31"}: false, {"01:16", "09:30"}: false,
 	} {
-		assert.Equal(t, want, new(History).Suits(periodOf(t, flags[0], flags[1], pageNow.Add(7*time.Minute))), flags)
+		assert.Equal(t, want, periodOf(t, flags[0], flags[1], pageNow.Add(7*time.Minute)).toleratesRounding(), flags)
 	}
-	assert.True(t, new(History).Suits(periodOf(t, "today", "", inDecember(7.01))))
+	assert.True(t, periodOf(t, "today", "", inDecember(7.01)).toleratesRounding())
 }
 
 func TestUnreadableFileAtEitherEndIsAGap(t *testing.T) {
 	h := decemberHistory()
 	h.Warnings = []string{"From the caller."}
 	unreadable := func() ([]byte, error) { return nil, io.ErrUnexpectedEOF }
-	want := []string{"The data from 7 December 2026, 02:59 to 8 December 2026, 00:00 and from 11 December 2026, 00:00 to " +
-		"12 December 2026, 00:00 is missing, so the totals for that time are too low.", "From the caller."}
+	want := []string{"The exporter's history starts on 7 December 2026, 02:59. " + partialPeriod,
+		"The data from 7 December 2026, 02:59 to 8 December 2026, 00:00 and from 11 December 2026, 00:00 to " +
+			"12 December 2026, 00:00 is missing, so the totals for that time are too low.", "From the caller."}
 	for _, i := range []int{0, 4} {
 		h.Files[i].Read = unreadable
 		want = append(want, "The history file "+h.Files[i].Name()+" cannot be read. For the reason, run bot-exporter checkpoint verify.")
@@ -110,6 +112,7 @@ func TestSourcesReturnTheirErrors(t *testing.T) {
 
 func weekReader() *historyReader {
 	q := &Query{Period: decemberRange(14, 21), Summary: &Query{}, Releases: releaseCount(collectors.Catalog())}
+	q.Events = eventsQuery(q.Period)
 	return newHistoryReader(&History{}, q)
 }
 
@@ -122,10 +125,11 @@ func TestHistoryWarnsOfTheRejectedEventsOfThePeriod(t *testing.T) {
 			*r.seriesNamed(series).value = history.Integer(int64(5 + i))
 		}
 	}
+	r.result.Coverage = decemberRanges(1, 30)
 	result, err := r.finish()
 	require.NoError(t, err)
 	require.Equal(t, []string{"Rejected events are missing from the report (1 in this period). " +
-		"The exporter's status page shows why they were rejected."}, result.Warnings)
+		"The exporter's status page shows why they were rejected."}, weekReport(result).collectWarnings())
 }
 
 func TestHistoryCollectsTheNotesOfItsDays(t *testing.T) {

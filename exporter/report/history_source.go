@@ -16,45 +16,15 @@ import (
 type History struct {
 	Files    []history.File // in any order
 	Settings session.Config // the exporter's current settings
-	Warnings []string       // for the HTML report
+	Warnings []string       // for Report.Warnings
+
+	// Live says that the files come from a running exporter that has caught up, rather than from a checkpoint.
+	Live bool
+	// MissedUntil is the stream time up to which the history has yet to be filled after an upgrade, or 0.
+	MissedUntil int64
 
 	// OnDamage, if set, is called for each file that cannot be read. The report treats its time as missing.
 	OnDamage func(history.Label, error)
-}
-
-// HasDataBefore reports whether the history has data from before t that a report on the period needs.
-func (h *History) HasDataBefore(t time.Time, p Period) bool {
-	needed := history.Range{From: boundaryAt(p.Previous(p.TimeRange).From), To: boundaryAt(t.Add(-time.Second))}
-	return needed.From < needed.To && slices.ContainsFunc(h.Files, func(f history.File) bool { return f.Overlaps(needed) })
-}
-
-// Reaches reports whether the history continues up to t.
-func (h *History) Reaches(t time.Time) bool {
-	return slices.ContainsFunc(h.Files, func(f history.File) bool { return f.To >= boundaryAt(t) })
-}
-
-// Suits reports whether the history can answer for p without a noticeable loss of precision. Otherwise, a report
-// rounds the period, or counts users by the days of another time zone.
-func (h *History) Suits(p Period) bool {
-	if isMidnight(p.From) && !h.isInZone(timetext.TimeRange{From: p.Previous(p.TimeRange).From, To: p.To}) {
-		return false
-	}
-	isOnStep := func(t time.Time) bool { return t.Equal(t.Truncate(history.Resolution)) }
-	isWholeSteps := isOnStep(p.From) && isOnStep(p.To)
-	if isWholeDays(p.requested) || isWholeSteps {
-		return true
-	}
-	// Nobody has chosen the exact times of a period such as the last seven days.
-	mayRoundStart := p.startMoves || isOnStep(p.From)
-	roundingIsNegligible := gapTolerance(p.TimeRange) >= history.Resolution/2
-	return p.endsNow && mayRoundStart && roundingIsNegligible
-}
-
-// isInZone reports whether all days of s were recorded in the time zone of s.
-func (h *History) isInZone(s timetext.TimeRange) bool {
-	return !slices.ContainsFunc(h.Files, func(f history.File) bool {
-		return f.Overlaps(streamRange(s)) && !f.InZone(s.From.Location())
-	})
 }
 
 // Read implements Source.

@@ -107,14 +107,13 @@ func TestHistoryEqualsAReplay(t *testing.T) {
 				o := Options{Period: periodOf(t, from, to, now), Value: ChatValue{4, "USD"}, Detailed: true}
 				o.By = [][]string{nil, {"bot"}, {"day", "channel"}}[i%3]
 				o.Bot = []string{"", "shop"}[random.IntN(2)]
-				require.True(t, stored.Suits(o.Period), "%s to %s", from, to)
+				require.True(t, o.Period.toleratesRounding(), "%s to %s", from, to)
 				want, got := mustMake(t, events, o), mustMake(t, stored, o)
 				requireSameText(t, comparableCSV(t, want), comparableCSV(t, got), from+" to "+to)
 				require.Equal(t, want.result.Summary.BadlyRated, got.result.Summary.BadlyRated, "%s to %s", from, to)
 			}
 			o := Options{Period: periodOf(t, "now-6d/d", "today", now)}.Charted()
 			want, got := mustMake(t, events, o), mustMake(t, stored, o)
-			got.result.Warnings = nil
 			requireSameText(t, render(t, want.HTML), render(t, got.HTML), "the page")
 		})
 	}
@@ -194,14 +193,13 @@ func valueOf(t *testing.T, r *Report, key string) string {
 func TestHistoryFromAnotherTimeZoneKeepsItsUsers(t *testing.T) {
 	h := simulatedHistory(t)
 	o := Options{Period: periodOf(t, "2026-03-29", "2026-04-03", endOfSimulation.In(loadZone(t, "Asia/Kolkata")))}
-	require.False(t, h.Suits(o.Period))
 	r := mustMake(t, h, o)
 	require.Equal(t, valueOf(t, mustMake(t, simulated(16, 2, nil), o), "Chats"), valueOf(t, r, "Chats"))
 	inUTC := mustMake(t, h, Options{Period: periodOf(t, "2026-03-29", "2026-04-03", endOfSimulation)})
 	for _, key := range []string{"Unique users (in period)", "New users (in period)"} {
 		require.Equal(t, valueOf(t, inUTC, key), valueOf(t, r, key), key)
 	}
-	require.Contains(t, r.HistoryNote(), "another time zone")
+	require.Contains(t, warningText(r), "another time zone")
 }
 
 func TestHistoryRoundsPeriodsThatDoNotStartOnAStep(t *testing.T) {
@@ -219,7 +217,7 @@ func TestHistoryRoundsPeriodsThatDoNotStartOnAStep(t *testing.T) {
 	} {
 		t.Run(c.from, func(t *testing.T) {
 			p := periodOf(t, c.from, c.to, now)
-			require.Equal(t, c.suits, h.Suits(p))
+			require.Equal(t, c.suits, p.toleratesRounding())
 			r := mustMake(t, h, Options{Period: p})
 			require.Equal(t, c.period, r.Period.String())
 			require.Equal(t, c.previous, r.Period.Previous(r.Period.TimeRange).String())
@@ -242,7 +240,7 @@ func TestReportsNameAStalledClock(t *testing.T) {
 			r := mustMake(t, source, Options{Period: periodOf(t, "today", "", start.Add(28*time.Hour))})
 			const note = "stalled from 2 November 2026, 12:00 to 5 November 2026, 10:00"
 			require.Contains(t, render(t, r.HTML), note)
-			require.Contains(t, r.HistoryNote(), note)
+			require.Contains(t, warningText(r), note)
 			require.Equal(t, "7200.0,", valueOf(t, r, "Time with a stalled clock"))
 		})
 	}
@@ -261,8 +259,8 @@ func TestHistoryFromAnExpiredStreamOmitsOnlyWhatIsWrong(t *testing.T) {
 	early := mustMake(t, h, Options{Period: periodOf(t, "2026-03-22", "2026-03-23", endOfSimulation)})
 	require.Equal(t, ",", valueOf(t, early, "New users (in period)"))
 	require.NotEqual(t, ",", valueOf(t, early, "Unique users (in period)"))
-	require.Contains(t, early.HistoryNote(), "had expired from the stream")
+	require.Contains(t, warningText(early), "had expired from the stream")
 	late := mustMake(t, h, Options{Period: periodOf(t, "2026-04-04", "2026-04-04", endOfSimulation)})
 	require.Regexp(t, `^\d+,\d+$`, valueOf(t, late, "New users (in period)"))
-	require.Empty(t, late.HistoryNote())
+	require.Empty(t, warningText(late))
 }

@@ -54,9 +54,9 @@ func TestReportSaysThatForgottenUsersAreCountedAgain(t *testing.T) {
 			sendDaily(set, "shop", 1, 15)
 			sendDaily(forget(recorder, set), "shop", 16, 29)
 			const note = "are counted again"
-			require.Contains(t, reportFromRecorder(t, recorder, cfg, "2026-06-10", "2026-06-20").HistoryNote(), note)
-			require.NotContains(t, reportFromRecorder(t, recorder, cfg, "2026-05-20", "2026-06-14").HistoryNote(), note)
-			require.NotContains(t, reportFromRecorder(t, recorder, cfg, "2026-06-17", "2026-06-20").HistoryNote(), note)
+			require.Contains(t, warningText(reportFromRecorder(t, recorder, cfg, "2026-06-10", "2026-06-20")), note)
+			require.NotContains(t, warningText(reportFromRecorder(t, recorder, cfg, "2026-05-20", "2026-06-14")), note)
+			require.NotContains(t, warningText(reportFromRecorder(t, recorder, cfg, "2026-06-17", "2026-06-20")), note)
 		})
 	}
 }
@@ -98,18 +98,17 @@ func TestReportExplainsARollingWindowThatWasNotRecorded(t *testing.T) {
 	const note = "users.windows did not include 7d"
 	for name, c := range map[string]struct {
 		from, to, users string
-		missing, shown  bool
+		missing         bool
 	}{
-		"before the changes":  {"2026-06-02", "2026-06-08", "10,", false, false},
-		"period":              {"2026-06-09", "2026-06-15", ",10", true, false},
-		"previous period":     {"2026-06-20", "2026-06-26", "10,", true, false},
-		"start at other time": {"2026-06-09 12:00", "2026-06-16 12:00", ",10", true, true},
+		"before the changes":  {"2026-06-02", "2026-06-08", "10,", false},
+		"period":              {"2026-06-09", "2026-06-15", ",10", true},
+		"previous period":     {"2026-06-20", "2026-06-26", "10,", true},
+		"start at other time": {"2026-06-09 12:00", "2026-06-16 12:00", ",10", true},
 	} {
 		t.Run(name, func(t *testing.T) {
 			r := reportFromRecorder(t, recorder, cfg, c.from, c.to)
 			require.Equal(t, c.users, valueOf(t, r, "Unique users (last 7d)"))
-			require.Equal(t, c.missing, strings.Contains(r.MissingWindowNote(), note), "note for CSV and JSON")
-			require.Equal(t, c.shown, strings.Contains(render(t, r.HTML), note), "note on the page")
+			require.Equal(t, c.missing, strings.Contains(warningText(r), note))
 		})
 	}
 }

@@ -66,7 +66,7 @@ func MessagePage(w io.Writer, c Controls, title, text string) error {
 
 func (r *Report) page(controls *controlsView) pageData {
 	b := newPageBuilder(r, controls)
-	p := pageData{Title: r.title(), Subtitle: r.comparisonNote(), Controls: controls, Warnings: r.result.Warnings, About: r.result.About}
+	p := pageData{Title: r.title(), Subtitle: r.comparisonNote(), Controls: controls, Warnings: r.Warnings, About: r.result.About}
 	p.Overview = b.overview()
 	p.Sections = b.sections()
 	p.Notes = b.notes()

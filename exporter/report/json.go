@@ -13,18 +13,7 @@ import (
 func (s *Sheet) JSON(w io.Writer) error { return s.writeJSON(w, s.oneBatch) }
 
 // JSON writes the report like [Sheet.JSON], followed by the rows of the breakdowns and the warnings.
-func (r *Report) JSON(w io.Writer) error {
-	return r.writeJSON(w, func(yield func([]Row) bool) {
-		for rows := range r.exportedRows {
-			if !yield(rows) {
-				return
-			}
-		}
-		if warnings := r.ChatLogWarnings(); len(warnings) > 0 {
-			yield([]Row{r.warningsRow(warnings)})
-		}
-	})
-}
+func (r *Report) JSON(w io.Writer) error { return r.writeJSON(w, r.exportedRows) }
 
 func (s *Sheet) writeJSON(w io.Writer, batches iter.Seq[[]Row]) error {
 	out := jsonWriter{encoder: jsontext.NewEncoder(w, jsontext.AllowInvalidUTF8(true))}

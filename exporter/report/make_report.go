@@ -10,6 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -25,9 +26,14 @@ type Report struct {
 
 	Bots, Channels []string // all that the source has, regardless of the filter
 
+	// Warnings lists the reasons why values can be incomplete or wrong, as plain text. Every format shows all of them.
+	Warnings []string
+
 	Why WhyCommand // set by the caller of Make, if the page should suggest commands
 
 	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
+	selected      Period               // the period before it was rounded or shortened
+	partition     partition.Partition
 	chartStep     Step
 	result        *Result
 	truncated     bool                 // the period was shortened because the data ends early
@@ -89,7 +95,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	}
 	b.Bots, b.Channels = botsAndChannels(b.result.Pairs)
 	b.Releases = b.releases()
-	b.result.Warnings = append(b.dataWarnings(), b.result.Warnings...)
+	b.Warnings = b.collectWarnings()
 	return b.Report, nil
 }
 
@@ -110,6 +116,8 @@ func newPlan(o Options) *plan {
 		perBot:  builder{Report: &Report{Sheet: Sheet{By: []string{metric.Bot.Name}}}},
 		tables:  builder{Report: &Report{}},
 	}
+	p.main.selected = o.Period
+	p.main.partition = o.Partition
 	p.main.recontact = cmp.Or(o.RecontactWindow, collectors.Defaults().Session.RecontactWindow)
 	if o.Detailed {
 		p.columns = unlistedColumns(p.main.catalog)
@@ -143,6 +151,7 @@ func (p *plan) build(offer Offer) {
 	p.perBot.query.BadlyRated = o.Value.Amount > 0
 	b.query.Tables = &p.tables.query
 	b.query.Summary = &p.perBot.query
+	b.query.Events = eventsQuery(b.query.Period)
 	b.query.adapt = p.build
 }
 

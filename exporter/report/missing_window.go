@@ -36,9 +36,8 @@ func (w *recordedWindows) lacks(window string, s timetext.TimeRange) bool {
 	})
 }
 
-// MissingWindowNote returns a note if the history lacks the report's rolling window, and "" otherwise. CSV and JSON always have rows
-// for that window but no place for text, so the caller must show the note.
-func (r *Report) MissingWindowNote() string {
+// missingWindowNote returns a note if the history lacks the report's rolling window, and "" otherwise.
+func (r *Report) missingWindowNote() string {
 	if r.missingWindow == "" {
 		return ""
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/partition"
 )
 
 // Options select the contents of a report.
@@ -34,6 +35,8 @@ type Options struct {
 	// of the CSV and JSON output. Without it, Report.Tables has only the tables that list the worst row
 	// first, which the text table shows too.
 	Detailed bool
+	// Partition is the partition whose events the source has, if it lacks the other partitions.
+	Partition partition.Partition
 
 	headlines bool // report only each module's headline KPIs
 }

@@ -90,7 +90,8 @@ func TestPartialPeriodIsNotComparedWithCompletePeriod(t *testing.T) {
 		{"2026-11-02 00:00:00", "2026-11-15 22:00:00", 165, 168, "The previous period is 2 to 8 November 2026."}, // only 3 hours of the week are missing, so it counts as complete
 	} {
 		r := makeReport(t, hourly(c.from, c.to), "2026-11-09", "2026-11-15", "UTC")
-		require.Equal(t, c.wantNote, r.comparisonNote())
+		shortened, _, _ := strings.Cut(r.earlyEndNote(), " The report compares")
+		require.Equal(t, c.wantNote, strings.TrimSpace(r.comparisonNote()+" "+shortened))
 		row := messages(r)[0]
 		require.Equal(t, c.value, row[0], c)
 		require.Equal(t, math.IsNaN(c.before), math.IsNaN(row[1]), c)

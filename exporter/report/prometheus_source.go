@@ -79,6 +79,12 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 	if err := p.queryAll(ctx, writer, q.Summary, result.Summary); err != nil {
 		return nil, err
 	}
+	if q.Events != nil {
+		result.Events = result.ofSameInput()
+		if err := p.queryAll(ctx, writer, q.Events, result.Events); err != nil {
+			return nil, err
+		}
+	}
 	if err := p.alerts(ctx, result.sampledPart(q.Period), result); err != nil {
 		return nil, err
 	}

@@ -29,6 +29,7 @@ type Query struct {
 	Filter     Pair             // the bot and channel to report on; the KPIs are already restricted to them
 	Summary    *Query           // a second query, for the summary page; Read answers it in Result.Summary
 	Tables     *Query           // a third query, for the report's tables, or nil; Read answers it in Result.Tables
+	Events     *Query           // a fourth query, for the warnings, or nil; Read answers it in Result.Events
 	Releases   collectors.Count // counts releases; if it is not empty, the source should set Result.Releases
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
 
@@ -90,6 +91,7 @@ type Result struct {
 	SinglePass     bool                 // the source cannot be read again
 	Summary        *Result              // result for Query.Summary
 	Tables         *Result              // result for Query.Tables
+	Events         *Result              // result for Query.Events
 	Releases       []Release            // releases in the period
 	RulesEvaluated bool                 // alerting rules were evaluated during the period
 	Alerts         []Alert              // alerts that fired during the period, longest first

@@ -26,7 +26,7 @@ func (r *Report) Table(w io.Writer) error {
 	align(out, r.warningLines(), 1)
 	fmt.Fprintln(out, r.title())
 	conventions := r.conventionsNote(fmt.Sprintf("Long lists show only the %d largest items.", maxListItems))
-	for _, note := range append([]string{r.comparisonNote(), r.HistoryNote(), conventions}, r.notes()...) {
+	for _, note := range append([]string{r.comparisonNote(), conventions}, r.notes()...) {
 		if note != "" {
 			fmt.Fprintln(out, note)
 		}
@@ -44,14 +44,13 @@ func (r *Report) Table(w io.Writer) error {
 	return out.Flush()
 }
 
-// warningLines returns the section with the warnings about a chat log, or nil if there are none.
+// warningLines returns the section with the warnings, or nil if there are none.
 func (r *Report) warningLines() [][]string {
-	warnings := r.ChatLogWarnings()
-	if len(warnings) == 0 {
+	if len(r.Warnings) == 0 {
 		return nil
 	}
 	lines := [][]string{{strings.ToUpper(warningsTitle)}}
-	for _, text := range warnings {
+	for _, text := range r.Warnings {
 		lines = append(lines, []string{"  " + text})
 	}
 	return append(lines, nil)

@@ -17,7 +17,6 @@ type fileInput struct {
 	signals   []collectors.Signal // the signals of all modules
 	missing   map[string][]string // the names of the signals that never occur, by bot
 	retention time.Duration       // how long inactive users are remembered
-	warnings  []string            // the doubts about how a chat log was read
 }
 
 // describeFile finds the signals that each bot lacks, after all events have been applied to the set.

@@ -93,10 +93,15 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			if source != nil {
 				return report.Make(ctx, source, o)
 			}
-			if stored := in.historySource(ctx, flags.settings.StoragePath(), o.Period); stored != nil {
+			o.Partition = in.cfg.Partition
+			if stored := in.historySource(ctx, flags.settings.StoragePath(), &o); stored != nil {
 				return report.Make(ctx, stored, o)
 			}
-			return report.Make(ctx, events, o)
+			r, err := report.Make(ctx, events, o)
+			if err != nil && in.file == nil && !errors.Is(err, report.ErrTooLarge) {
+				err = fmt.Errorf("%w (the report reads the NATS stream; %s)", err, otherSources(flags.settings.StoragePath()))
+			}
+			return r, err
 		}
 		return 0, cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
 			r, err := makeReport(o)
@@ -105,26 +110,41 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 				o.Period = period
 				r, err = makeReport(o)
 			}
-			if err != nil && prometheus.URL == "" && in.file == nil {
-				err = fmt.Errorf("%w (the report reads the NATS stream; to query Prometheus instead, set --prometheus.url)", err)
-			}
 			if err != nil {
 				return err
 			}
 			r.Why = flags.suggestWhy(&in)
-			lacksNotes := format == "csv" || format == "json"
-			for _, note := range append(r.LayoutNotes(), r.ShortenedPeriodNote(), r.HistoryNote(), r.MissingWindowNote()) {
-				if note != "" && lacksNotes {
-					fmt.Fprintln(std.Err, "bot-exporter:", note)
-				}
+			if format == "csv" || format == "json" {
+				printReportNotes(std.Err, r, events)
 			}
 			err = map[string]func(io.Writer) error{"table": r.Table, "csv": r.CSV, "json": r.JSON, "html": r.HTML}[format](w)
-			warnings := len(r.ChatLogWarnings())
-			if err == nil && warnings > 0 && format == "table" && flags.Output == "-" { // A long report scrolls them off the screen.
+			warnings := len(r.Warnings)
+			scrollsOffScreen := format == "table" && flags.Output == "-"
+			if err == nil && warnings > 0 && in.isChatLog() && scrollsOffScreen {
 				std.Warn("The report may be wrong. See the " + cli.Plural(warnings, "warning") + " at its top.")
 			}
 			return err
 		})
+	}
+}
+
+// otherSources names the sources that a user can try if the stream gives no report.
+func otherSources(storagePath string) string {
+	const prometheus = "to query Prometheus instead, set --prometheus.url"
+	if storagePath != "" {
+		return prometheus
+	}
+	return "to read the exporter's history, set --storage.path; " + prometheus
+}
+
+// printReportNotes repeats the warnings of a CSV or JSON report for the person who runs the command, apart from the warnings
+// that were printed while the events were read. It also explains the values that a chat log leaves empty.
+func printReportNotes(w io.Writer, r *report.Report, events *report.Events) {
+	_, printed := events.Notes()
+	for _, note := range slices.Concat(r.LayoutNotes(), r.Warnings) {
+		if !slices.Contains(printed, note) {
+			fmt.Fprintln(w, "bot-exporter:", note)
+		}
 	}
 }
 

@@ -3,18 +3,14 @@ package analysis
 import (
 	"context"
 	"fmt"
-	"slices"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
-	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
-	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -72,48 +68,4 @@ func StreamExtent(ctx context.Context, nats jetstream.Config, options jetstream.
 	}
 	defer disconnect()
 	return source.Extent(ctx)
-}
-
-// historySource returns the history of the exporter with the given data directory, if a report on the period should
-// read it instead of the stream. Otherwise, it returns nil.
-func (in *eventInput) historySource(ctx context.Context, storagePath string, period report.Period) *report.History {
-	if storagePath == "" || in.file != nil {
-		return nil
-	}
-	dir := cli.CheckpointDir(storagePath)
-	stored, err := storage.LoadHistory(dir)
-	if err != nil {
-		in.log.Info("reading the stream instead of the exporter's history", "reason", err)
-		return nil
-	}
-	source := &report.History{Files: stored.Files, Settings: in.cfg.KPIs.Session}
-	source.OnDamage = func(l history.Label, err error) {
-		in.log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
-	}
-	if !in.countsLike(stored.Checkpoint) {
-		return nil
-	}
-	if period.Previous(period.TimeRange).From.UnixNano() < stored.MissedUntil {
-		in.log.Info("reading the stream instead of the exporter's history", "reason", "the history has not been filled since the upgrade")
-		return nil
-	}
-	isEnough := source.Suits(period) && source.Reaches(period.To)
-	extent, err := StreamExtent(ctx, in.nats, in.source)
-	if err != nil && isEnough { // an exporter with an embedded server has stopped
-		return source
-	}
-	if err != nil || !extent.Created.Equal(stored.Checkpoint.Created) {
-		return nil
-	}
-	// The newest checkpoint lacks the last seconds, so only expired events are a reason to use it for a period that ends now.
-	if isEnough || source.HasDataBefore(extent.From, period) {
-		return source
-	}
-	return nil
-}
-
-// countsLike reports whether the flags select the stream and the settings with which a checkpoint was written.
-func (in *eventInput) countsLike(cp *exporter.Checkpoint) bool {
-	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(in.source.Subjects)))
-	return cp.Stream == in.source.Stream && sameSubjects && in.cfg.ChangesFrom(in.cfg.WithFingerprint(cp.Fingerprint)) == ""
 }

@@ -56,11 +56,17 @@ func (h *historyReports) make(ctx context.Context, o report.Options, progress fu
 	if err := h.waitForEvents(ctx, progress); err != nil {
 		return nil, err
 	}
+	return h.read(ctx, o, progress)
+}
+
+// read calculates a report from the history, or from the stream if that gives a better report.
+func (h *historyReports) read(ctx context.Context, o report.Options, progress func(done, all uint64)) (*report.Report, error) {
 	source, err := h.source()
 	if err != nil {
 		return nil, err
 	}
-	if !source.Suits(o.Period) && h.streamReachesAsFar(ctx, source, o.Period) {
+	o.Partition = h.engine.ConfiguredSettings().Partition
+	if source.NeedsReplay(o.Period, func() (stream.Extent, error) { return h.stream.extent(ctx) }) {
 		r, err := h.stream.replay(ctx, o, progress)
 		if err == nil || ctx.Err() != nil || errors.Is(err, web.ErrNoReportData) {
 			return r, err
@@ -107,23 +113,19 @@ func (h *historyReports) source() (*report.History, error) {
 	if err != nil {
 		return nil, err
 	}
-	cfg := h.engine.ConfiguredSettings()
-	source := &report.History{Files: append(stored, unstored...), Settings: cfg.KPIs.Session, Warnings: partitionWarning(cfg)}
+	source := &report.History{
+		Files: append(stored, unstored...), Settings: h.engine.ConfiguredSettings().KPIs.Session,
+		Live: status.Phase == exporter.PhaseLive, MissedUntil: h.engine.HistoryMissedUntil(),
+	}
 	source.OnDamage = func(l history.Label, err error) {
 		h.log.Error("failed to read report history", "path", storage.HistoryPath(h.dir, l), "err", err)
 	}
-	if status.Phase != exporter.PhaseLive {
+	if !source.Live {
 		source.Warnings = append(source.Warnings, "The exporter is not reading the stream at the moment, so the newest events may be "+
 			"missing. Its status page shows the reason.")
-	} else if h.engine.HistoryMissedUntil() != 0 {
+	} else if source.MissedUntil != 0 {
 		source.Warnings = append(source.Warnings, fmt.Sprintf("The days before the upgrade are incomplete. For the reason, search the "+
 			"exporter's log for %q.", fillFailed))
 	}
 	return source, nil
-}
-
-// streamReachesAsFar reports whether a replay would have all the data that the history has for a report on the period.
-func (h *historyReports) streamReachesAsFar(ctx context.Context, source *report.History, p report.Period) bool {
-	extent, err := h.stream.extent(ctx)
-	return err == nil && !source.HasDataBefore(extent.From, p)
 }

@@ -34,7 +34,7 @@ func periodOptions(t *testing.T, from, to string) report.Options {
 
 func dateDaysAgo(n int) string { return noonDaysAgo(n).Format(time.DateOnly) }
 
-// reportText returns a report as CSV and then as HTML, which has the warnings.
+// reportText returns a report as CSV and then as HTML.
 func reportText(t *testing.T, c web.ReportConfig, o report.Options, progress func(done, all uint64)) string {
 	t.Helper()
 	r, err := c.Make(t.Context(), o, progress)
@@ -114,20 +114,21 @@ func TestOddPeriodsAreReplayedWhileTheStreamHasTheirEvents(t *testing.T) {
 }
 
 func TestReportsWarnAboutAPartitionAndAStoppedEngine(t *testing.T) {
-	const partial = "This report covers only partition 1/2. For a report on all partitions, start the exporter with --prometheus.url."
+	const partial = "This report covers only partition 1/2. For a report on all partitions, set --prometheus.url."
 	d := parseDaemon(t, "--storage.path="+t.TempDir(), "--partition=1/2")
 	engine, _ := d.newEngine(t)
 	source, err := (&historyReports{engine: engine, dir: t.TempDir()}).source()
 	require.NoError(t, err)
-	assert.Equal(t, []string{partial, "The exporter is not reading the stream at the moment, so the newest events may be missing. " +
+	assert.Equal(t, []string{"The exporter is not reading the stream at the moment, so the newest events may be missing. " +
 		"Its status page shows the reason."}, source.Warnings)
 	assert.Equal(t, engine.ConfiguredSettings().KPIs.Session, source.Settings)
 	_, err = (&historyReports{engine: engine, dir: writeFile(t, "")}).source()
 	require.ErrorIs(t, err, syscall.ENOTDIR)
 
 	reader := parseDaemon(t, startStream(t, 2, 1).flags()...).newStreamReader(engine)
-	text := reportText(t, web.ReportConfig{Make: reader.replay}, periodOptions(t, "3d", ""), ignoreProgress)
-	assert.Equal(t, partial, regexp.MustCompile(`This report covers.*url\.`).FindString(text))
+	reports := &historyReports{engine: engine, dir: t.TempDir(), stream: reader}
+	text := reportText(t, web.ReportConfig{Make: reports.read}, periodOptions(t, "3d", ""), ignoreProgress)
+	assert.Equal(t, 2, strings.Count(text, partial), "in the CSV file and on the page")
 }
 
 func TestReplayWarnsOnceAboutRejectedEvents(t *testing.T) {
@@ -139,7 +140,7 @@ func TestReplayWarnsOnceAboutRejectedEvents(t *testing.T) {
 
 	text := reportText(t, web.ReportConfig{Make: d.newStreamReader(engine).replay}, periodOptions(t, "3d", ""), ignoreProgress)
 
-	assert.Equal(t, 1, strings.Count(text, "rejected events are missing from the results (1 event)"))
+	assert.Equal(t, 2, strings.Count(text, "rejected events are missing from the results (1 event)"), "in the CSV file and on the page")
 }
 
 func TestReportsWaitOnlyForKnownEvents(t *testing.T) {

@@ -13,7 +13,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter"
-	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
@@ -59,7 +58,7 @@ func (d *daemon) newReporter(engine *exporter.Engine, store exporter.Store) (*we
 func (d *daemon) reportConfig(engine *exporter.Engine, store exporter.Store) (web.ReportConfig, *historyFill) {
 	session := engine.ConfiguredSettings().KPIs.Session
 	c := web.ReportConfig{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger}
-	c.Why = analysis.SuggestWhy(slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags))
+	c.Why = analysis.SuggestWhy(slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags, cli.LegacySettingFlags(d.storagePath)))
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = prometheusReports{source}.make
 		return c, nil
@@ -79,15 +78,6 @@ func makeReport(ctx context.Context, source report.Source, o report.Options, fai
 		err = fmt.Errorf("%w: %w", web.ErrNoReportData, err)
 	}
 	return r, err
-}
-
-// partitionWarning says which part of the events a report covers. It returns nil if the stream is not partitioned.
-func partitionWarning(cfg config.Config) []string {
-	if !cfg.Partition.Enabled() {
-		return nil
-	}
-	return []string{fmt.Sprintf("This report covers only partition %s. For a report on all partitions, start the exporter with "+
-		"--prometheus.url.", cfg.Partition)}
 }
 
 // prometheusReports calculates reports by querying Prometheus.

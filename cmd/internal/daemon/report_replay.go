@@ -83,15 +83,10 @@ func (s *streamReader) replay(ctx context.Context, o report.Options, progress fu
 	source := s.events(cancel, count.StreamOptions{MaxMessages: s.maxMessages, Progress: progress})
 	var failed bool
 	run := source.Run
-	notes := source.Notes
 	source.Run = func(ctx context.Context, set *collectors.Set) (time.Time, error) {
 		end, err := run(ctx, set)
 		failed = isReadFailure(err)
 		return end, err
-	}
-	source.Notes = func() (about, warnings []string) {
-		about, warnings = notes()
-		return about, append(warnings, partitionWarning(s.engine.ConfiguredSettings())...)
 	}
 	return makeReport(ctx, source, o, &failed)
 }

@@ -8,20 +8,23 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-const partialPeriod = "The report covers only the part of the period after that time."
+const (
+	warningsTitle = "Warnings about the input"
+	partialPeriod = "The report covers only the part of the period after that time."
+	roundedPeriod = "The period was rounded to the nearest quarter of an hour, which is the resolution of the exporter's history."
+)
 
-// HistoryNote returns a note if the report lacks data that it needs, and "" otherwise. CSV and JSON have no
-// place for text, so the caller must show it.
-func (r *Report) HistoryNote() string {
-	return strings.Join(nonEmpty(append([]string{r.lateStartNote()}, r.dataWarnings()...)), " ")
-}
-
-// dataWarnings returns the parts of HistoryNote that comparisonNote does not imply.
-func (r *Report) dataWarnings() []string {
-	return nonEmpty([]string{r.expiryNote(), r.holesNote(), r.stallNote(), r.forgottenUsersNote(), r.otherZoneNote()})
+// collectWarnings returns Report.Warnings. The rows must have been added.
+func (r *Report) collectWarnings() []string {
+	list := []string{
+		r.lateStartNote(), r.earlyEndNote(), r.expiryNote(), r.holesNote(), r.stallNote(), r.forgottenUsersNote(),
+		r.otherZoneNote(), r.missingWindowNote(), r.roundingNote(), r.rejectedEventsNote(), r.clampedEventsNote(), r.partitionNote(),
+	}
+	return nonEmpty(append(list, r.result.Warnings...))
 }
 
 func nonEmpty(texts []string) []string {
@@ -54,6 +57,34 @@ func (r *Report) lateStartNote() string {
 	default:
 		return "The stream starts on " + r.moment(missing.To) + ". " + partialPeriod
 	}
+}
+
+// earlyEnd is like lateStart for the end of the period, before it was shortened.
+func (r *Report) earlyEnd() timetext.TimeRange {
+	if r.result.file != nil || len(r.result.Coverage) == 0 {
+		return timetext.TimeRange{}
+	}
+	tolerance := gapTolerance(r.selected.TimeRange)
+	if r.result.fromHistory {
+		tolerance = lagTolerance(r.selected.TimeRange)
+	}
+	missing := timetext.TimeRange{From: r.result.Coverage[len(r.result.Coverage)-1].To, To: r.selected.To}
+	if missing.Length() <= tolerance {
+		return timetext.TimeRange{}
+	}
+	return missing
+}
+
+func (r *Report) earlyEndNote() string {
+	if r.truncated {
+		return fmt.Sprintf("Both periods were shortened, because %s. The report compares %s with %s.",
+			r.describeGap(timetext.TimeRange{From: r.Period.To}), rangeName(r.Period.TimeRange), rangeName(r.Period.Previous(r.Period.TimeRange)))
+	}
+	missing := r.earlyEnd()
+	if missing.Length() == 0 {
+		return ""
+	}
+	return "The end of the period is missing, because " + r.describeGap(timetext.TimeRange{From: missing.From}) + "."
 }
 
 func (r *Report) holesNote() string {
@@ -101,6 +132,21 @@ func (r *Report) otherZoneNote() string {
 		"dates of that zone and can be slightly off, and their busiest times are in that zone too."
 }
 
+// roundingNote warns if the report does not have the times that its reader has chosen.
+func (r *Report) roundingNote() string {
+	if !r.rounded || r.selected.toleratesRounding() {
+		return ""
+	}
+	return roundedPeriod
+}
+
+func (r *Report) partitionNote() string {
+	if !r.partition.Enabled() {
+		return ""
+	}
+	return fmt.Sprintf("This report covers only partition %s. For a report on all partitions, set --prometheus.url.", r.partition)
+}
+
 // describeRanges names the first few time ranges, and says how many others there are.
 func (r *Report) describeRanges(list []timetext.TimeRange) string {
 	const maxNamed = 3
@@ -114,38 +160,32 @@ func (r *Report) describeRanges(list []timetext.TimeRange) string {
 	return joinWords(texts, "and")
 }
 
-// dataWarningRows returns the rows with which CSV and JSON say that the data of the period is incomplete.
-func (b *builder) dataWarningRows() (rows []Row) {
-	add := func(name string, ranges []timetext.TimeRange) {
-		if ranges == nil {
-			return
-		}
-		group := b.groupColumns(b.Period.TimeRange, make([]string, len(b.query.By)))
-		rows = append(rows, Row{Module: "Warnings", KPI: name, Unit: collectors.UnitSeconds, Group: group,
-			Value: totalLength(ranges).Seconds(), Previous: math.NaN()})
+// warningRows returns the warnings as the last rows of CSV and JSON. They have the first date of the period, and no bot or channel.
+func (b *builder) warningRows() (rows []Row) {
+	group := b.groupColumns(b.Period.TimeRange, make([]string, len(b.query.By)))
+	add := func(row Row) {
+		row.Module = "Warnings"
+		row.Group = group
+		row.Previous = math.NaN()
+		rows = append(rows, row)
 	}
-	missing := b.result.holes(b.Period.TimeRange)
-	if start := b.lateStart(); start.Length() > 0 {
-		missing = append(missing, start)
+	missing := totalLength(append(b.result.holes(b.Period.TimeRange), b.lateStart(), b.earlyEnd()))
+	if missing > 0 {
+		add(Row{KPI: "Time with missing data", Unit: collectors.UnitSeconds, Value: missing.Seconds()})
 	}
-	add("Time with missing data", missing)
 	stalls := b.stalls(b.Period.TimeRange)
 	for i := range stalls {
 		stalls[i] = b.Period.Overlap(stalls[i])
 	}
-	add("Time with a stalled clock", stalls)
-	return rows
-}
-
-// warningsRow returns the row in which JSON lists the warnings about a chat log. Like the other rows of
-// its module, it has the first date of the period and no bot or channel.
-func (r *Report) warningsRow(warnings []string) Row {
-	group := make([]string, len(r.By))
-	for i, by := range r.By {
-		if IsStep(by) {
-			group[i] = r.Period.From.Format(time.DateOnly)
-		}
+	if stalls != nil {
+		add(Row{KPI: "Time with a stalled clock", Unit: collectors.UnitSeconds, Value: totalLength(stalls).Seconds()})
 	}
-	return Row{Module: "Warnings", KPI: warningsTitle, Unit: collectors.UnitCount, Group: group,
-		Value: float64(len(warnings)), Previous: math.NaN(), warnings: warnings}
+	for _, text := range b.Warnings {
+		printable := strings.Map(metric.Printable, text) // a warning can quote the input
+		add(Row{KPI: "Warning", Item: printable, Unit: collectors.UnitCount, Value: 1})
+	}
+	if len(b.Warnings) > 0 {
+		add(Row{KPI: warningsTitle, Unit: collectors.UnitCount, Value: float64(len(b.Warnings)), warnings: b.Warnings})
+	}
+	return rows
 }

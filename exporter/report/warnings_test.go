@@ -2,6 +2,7 @@ package report
 
 import (
 	"slices"
+	"strings"
 	"testing"
 	"time"
 
@@ -12,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-func TestHistoryNoteNamesTheMissingData(t *testing.T) {
+func TestWarningsNameTheMissingData(t *testing.T) {
 	const late = "15 December 2026, 00:00. The report covers only the part of the period after that time."
 	const low = " is missing, so the totals for that time are too low."
 	startsLate := decemberRanges(15, 30)
@@ -34,7 +35,7 @@ func TestHistoryNoteNamesTheMissingData(t *testing.T) {
 			"7 December 2026, 00:00 to 8 December 2026, 00:00 and from 20 December 2026, 00:00 to 21 December 2026, 00:00" + low},
 		"users forgotten at the start": {Result{usersForgotten: inDecember(14)}, ""},
 	} {
-		assert.Equal(t, c.want, weekReport(&c.result).HistoryNote(), name)
+		assert.Equal(t, c.want, strings.Join(weekReport(&c.result).collectWarnings(), " "), name)
 	}
 }
 
@@ -54,10 +55,13 @@ func TestWarningRowsCountOnlyTheTimeInThePeriod(t *testing.T) {
 	r.Compared = true
 	b := builder{Report: r}
 	b.buildQuery(Options{Period: r.Period, By: r.By}, nil)
-	setExportedRows(r, append(b.dataWarningRows(), r.warningsRow([]string{"a", "b"})))
+	r.Warnings = []string{"a", "b;=1"}
+	setExportedRows(r, b.warningRows())
 	assert.Equal(t, "module,kpi,unit,bot,day,value,previous\r\n"+
 		"Warnings,Time with missing data,seconds,,2026-12-14,151200.0,\r\n"+
 		"Warnings,Time with a stalled clock,seconds,,2026-12-14,43200.0,\r\n"+
+		"Warnings,Warning: a,count,,2026-12-14,1,\r\n"+
+		"Warnings,Warning: b;'=1,count,,2026-12-14,1,\r\n"+
 		"Warnings,Warnings about the input,count,,2026-12-14,2,\r\n", render(t, r.CSV))
 	assert.Contains(t, r.stallNote(), "stalled from 8 December 2026, 00:00 to 9 December 2026, 00:00 and "+
 		"from 20 December 2026, 12:00 to 23 December 2026, 00:00, because")

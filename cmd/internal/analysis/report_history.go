@@ -1,0 +1,87 @@
+package analysis
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// historySource returns the history of the exporter with the given data directory, if the report should read it instead of
+// the stream. Otherwise, it returns nil. If the report covers that exporter's stream, historySource sets o.Partition.
+func (in *eventInput) historySource(ctx context.Context, storagePath string, o *report.Options) *report.History {
+	const skipped = "reading the stream instead of the exporter's history"
+	if storagePath == "" || in.file != nil {
+		return nil
+	}
+	dir := cli.CheckpointDir(storagePath)
+	stored, err := storage.LoadHistory(dir)
+	if err != nil {
+		in.log.Info(skipped, "reason", err)
+		return nil
+	}
+	cp := stored.Checkpoint
+	extent, streamErr := StreamExtent(ctx, in.nats, in.source)
+	if reason := in.otherStream(cp, extent, streamErr == nil); reason != "" {
+		in.log.Warn(skipped, "reason", reason)
+		return nil
+	}
+	o.Partition = config.PartitionOf(cp.Fingerprint)
+
+	recorded := in.cfg.WithFingerprint(cp.Fingerprint)
+	overridesZone := recorded.KPIs.Session.Location.String() != in.cfg.KPIs.Session.Location.String()
+	recorded.KPIs.Session.Location = in.cfg.KPIs.Session.Location // the history can be read in any time zone
+	if changes := in.cfg.ChangesFrom(recorded); changes != "" {
+		in.log.Warn(skipped, "reason", "the settings differ from the exporter's settings", "changes", changes)
+		return nil
+	}
+
+	source := &report.History{Files: stored.Files, Settings: in.cfg.KPIs.Session, MissedUntil: stored.MissedUntil}
+	source.OnDamage = func(l history.Label, err error) {
+		in.log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
+	}
+	if overridesZone && source.IsInStream(o.Period.From, extent) {
+		in.log.Warn(skipped, "reason", "the history was recorded in another time zone")
+		return nil
+	}
+	isQuiet := streamErr == nil && extent.Created.Equal(cp.Created) && extent.Last == cp.Seq
+	if isQuiet && !source.Reaches(o.Period.To) {
+		if err := storage.ExtendHistory(stored, dir, time.Now()); err != nil {
+			in.log.Warn("failed to read the exporter's state; its history ends with the last event", "err", err)
+		}
+		source.Files = stored.Files
+	}
+	if source.NeedsReplay(o.Period, func() (stream.Extent, error) { return extent, streamErr }) {
+		in.log.Info(skipped, "reason", "the stream is more precise or more complete for this period")
+		return nil
+	}
+	return source
+}
+
+// otherStream says why the flags select another stream than the stream of a checkpoint, or returns "".
+func (in *eventInput) otherStream(cp *exporter.Checkpoint, extent stream.Extent, available bool) string {
+	isDefault := cli.ConnectionFlags(jetstream.Config{URLs: []string{cli.DefaultServer}}, in.source) == nil
+	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(in.source.Subjects)))
+	// A stream that replaced the exporter's stream was created after the last counted message.
+	existedBesideIt := !extent.Created.Equal(cp.Created) && extent.Created.UnixNano() < cp.Time
+	switch {
+	case isDefault && !available: // The user has named only the data directory.
+		return ""
+	case cp.Stream != in.source.Stream || !sameSubjects:
+		return fmt.Sprintf("the exporter has --nats.stream=%s and --nats.subjects=%s", cp.Stream, strings.Join(cp.Subjects, ","))
+	case available && existedBesideIt:
+		return "the exporter counts another stream with the same name; check --nats.url"
+	default:
+		return ""
+	}
+}
