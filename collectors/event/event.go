@@ -44,6 +44,10 @@ type Event struct {
 	Proactive   bool // MessageBot: an unprompted message, which is not a reply and does not start a chat
 	Operator    bool // ElementClicked: the element is the button that requests a human agent
 
+	// AwaitsOperator extends the idle timeout of the chat like a takeover request, but counts no request. It is set only for the
+	// messages of chat logs. It is not part of the event schema, so bots cannot send it.
+	AwaitsOperator bool
+
 	Input   Input
 	Cause   Cause // HandoverRequested: CauseAbsent if the event names no cause
 	Via     Via

@@ -189,6 +189,9 @@ func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
 	if f.Topic != "" {
 		t.chats.topics.assign(&c.topic, f.Topic)
 	}
+	if f.AwaitsOperator {
+		c.set(flagAwaitsOperator, true)
+	}
 	if f.Kind.Has(event.UserActs) && !c.has(flagStarted) {
 		f.Initiator, f.ProactiveResult = t.chats.markStarted(c, f.Kind)
 		t.ratings.csat.Delete(key) // a new chat can be rated afresh, so forget the CSAT rating of the last chat with this ID

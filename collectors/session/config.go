@@ -2,6 +2,7 @@ package session
 
 import (
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -73,6 +74,22 @@ func Defaults() Config {
 		MaxPast: day, MaxFuture: 5 * time.Minute, MaxJump: day,
 		MaxDevices: 20, MaxBrowsers: 50,
 		Location: time.UTC,
+	}
+}
+
+// Timeouts says when the chats of one channel time out.
+type Timeouts struct {
+	Idle        time.Duration
+	Operator    time.Duration // replaces Idle after a takeover request, and is never shorter
+	UserSession bool          // only user actions keep a chat open
+}
+
+// TimeoutsByChannel returns a function that looks up the timeouts of a channel.
+func (c *Config) TimeoutsByChannel() func(channel string) Timeouts {
+	cs := newChats(*c)
+	return func(channel string) Timeouts {
+		idle := cs.timeouts[cs.classOf(channel)]
+		return Timeouts{Idle: idle, Operator: max(idle, cs.operatorTimeout), UserSession: cs.userSessions[strings.ToLower(channel)]}
 	}
 }
 

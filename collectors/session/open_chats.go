@@ -82,6 +82,8 @@ const (
 	flagMsgProactive
 	flagMsgFallback
 	flagMsgReviewable
+
+	flagAwaitsOperator // a chat log shows that a human agent will reply, although it records no request
 )
 
 func (c *chat) has(f chatFlags) bool { return c.flags&f != 0 }
@@ -180,7 +182,7 @@ func (cs *chats) classOf(channel string) uint8 {
 }
 
 func (cs *chats) timeout(c *chat) time.Duration {
-	if t := cs.timeouts[c.class]; !c.has(flagTakeover) || t > cs.operatorTimeout {
+	if t := cs.timeouts[c.class]; !c.has(flagTakeover|flagAwaitsOperator) || t > cs.operatorTimeout {
 		return t
 	}
 	return cs.operatorTimeout

@@ -8,6 +8,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/spool"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 // maxChatRows limits the rows of one chat that are held in memory. A longer chat is assembled in parts.
@@ -20,6 +21,7 @@ const visitGap = int64(30 * time.Minute)
 type assembler struct {
 	log          *Log
 	options      Options
+	timeouts     func(channel string) session.Timeouts
 	pairs        bool // each row is a question with its answer
 	reversed     bool
 	usePositions bool
@@ -43,7 +45,11 @@ func (a *assembler) add(key spool.Key, record []byte) error {
 	e := entry{serial: key[2]}
 	e.decode(record)
 	if a.lacksIDs {
-		if a.visits == 0 || e.at-a.lastAt >= visitGap {
+		gap := visitGap
+		if e.role == roleOperator {
+			gap = max(gap, int64(a.options.Session.OperatorTimeout))
+		}
+		if a.visits == 0 || e.at-a.lastAt >= gap {
 			a.visits++
 		}
 		a.lastAt = e.at
@@ -94,20 +100,6 @@ func lengthOfChat(rows []entry) int {
 	return n
 }
 
-// lengthOfVisit returns the number of leading entries of a chat up to the first long pause. Pauses count only if the user stands for
-// the chat.
-func lengthOfVisit(chat []entry) int {
-	n := 1
-	for n < len(chat) {
-		followsLongPause := chat[n].at-chat[n-1].at >= visitGap
-		if followsLongPause && chat[n].is(userIsChat) {
-			break
-		}
-		n++
-	}
-	return n
-}
-
 // inherit fills in a field in the rows where it is empty. Such a row gets the most recent value before it, or the first value in the
 // chat if there is no earlier value. If no row has a value, all rows get the given default value. Rows that are kept only for their
 // segment do not pass their values on.
@@ -127,10 +119,12 @@ func inherit(rows []entry, field func(*entry) *string, value string) {
 	}
 }
 
-// assemble adds the messages of one chat to the log.
+// assemble adds the messages of one chat ID to the log.
 func (a *assembler) assemble(rows []entry) error {
+	timeouts := a.timeouts(rows[0].channel)
 	rows = a.dropDuplicates(spreadSegments(rows))
 	a.restoreEarlyAnswers(rows)
+	moveOpeningResults(rows, timeouts.Idle)
 	a.toMessages(rows)
 	if len(a.messages) == 0 {
 		return nil
@@ -140,8 +134,12 @@ func (a *assembler) assemble(rows []entry) error {
 		anonymous = cleanName("chat:" + anonymous) // the prefix keeps chat 7 apart from user 7
 	}
 	inherit(a.messages, func(e *entry) *string { return &e.user }, anonymous)
-	a.placeHandovers()
 	a.applyDelays()
+	chats := splitChats(a.messages, timeouts)
+	if repeatsScore(a.messages) {
+		chats = [][]entry{a.messages}
+	}
+	placeScores(chats)
 	a.stats.add(a.messages, a.pairs, anonymous)
 	for i := range a.messages {
 		m := &a.messages[i]
@@ -186,33 +184,18 @@ func (a *assembler) dropDuplicates(rows []entry) []entry {
 func (a *assembler) toMessages(rows []entry) {
 	a.messages = a.messages[:0]
 	a.moveRatingsToAnswers(rows)
-	var score uint8
-	var fallback, asked bool
+	var fallback bool
 	var topic string
-	vote := func() {
-		if asked {
-			a.messages[len(a.messages)-1].score = score
-		}
-		score = 0
-		asked = false
-	}
 	for i := range rows {
 		row := &rows[i]
-		if i > 0 && row.is(userIsChat) && row.at-rows[i-1].at >= visitGap {
-			vote()
-		}
-		score = cmp.Or(row.score, score)
 		topic = cmp.Or(row.topic, topic)
 		m := *row
 		m.rating = event.Unrated
-		m.score = 0
 		m.topic = topic
 		m.flags = row.flags &^ isFallback
-		isPairWithQuestion := a.pairs && row.is(hasText)
-		if row.role == roleUser || isPairWithQuestion {
+		if row.hasQuestion() {
 			m.role = roleUser
 			fallback = false
-			asked = true
 			a.messages = append(a.messages, m)
 		}
 		fallback = fallback || row.is(isFallback)
@@ -222,7 +205,7 @@ func (a *assembler) toMessages(rows []entry) {
 			m.set(isFallback, fallback)
 		} else if row.role != roleOperator {
 			if n := len(a.messages); n > 0 {
-				a.messages[n-1].set(isHandover, row.is(isHandover))
+				a.messages[n-1].takeResults(row)
 			}
 			continue
 		}
@@ -231,30 +214,6 @@ func (a *assembler) toMessages(rows []entry) {
 		}
 		a.messages = append(a.messages, m)
 		fallback = false
-	}
-	vote()
-}
-
-// placeHandovers leaves isHandover set on at most one message per chat, which the request for a human agent then follows.
-func (a *assembler) placeHandovers() {
-	for rest := a.messages; len(rest) > 0; {
-		n := lengthOfVisit(rest)
-		chat := rest[:n]
-		rest = rest[n:]
-		at := slices.IndexFunc(chat, func(m entry) bool { return m.is(isHandover) })
-		if at < 0 {
-			continue
-		}
-		if !slices.ContainsFunc(chat, func(m entry) bool { return !m.is(isHandover) }) {
-			at = n - 1 // the flag describes the chat, so it does not say when the handover was requested
-		}
-		if operator := slices.IndexFunc(chat, func(m entry) bool { return m.role == roleOperator }); operator >= 0 {
-			at = min(at, operator-1)
-		}
-		for i := range chat {
-			chat[i].flags &^= isHandover
-			chat[i].set(isHandover, i == at)
-		}
 	}
 }
 

@@ -6,7 +6,7 @@
 //  1. The scanner reduces each row to an entry without message text. It also collects what only a whole column reveals: the format of
 //     the times, the roles, and the scales of the ratings.
 //  2. The converter interprets the entries, drops those that are not messages, and sorts the others by chat.
-//  3. The assembler orders and completes the messages of one chat at a time, and sorts them by time.
+//  3. The assembler orders and completes the messages of one chat ID at a time, splits them into chats, and sorts them by time.
 //
 // Recognition can guess wrong, so Read finally checks whether the chats make sense, and warns if they do not. The rules for particular
 // products are in package exports.
@@ -21,6 +21,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/rows"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/spool"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 // Read reads a table of messages. If the table is ambiguous, the error lists its columns and shows the flag that resolves the ambiguity.
@@ -28,6 +29,9 @@ func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	o.Zone = cmp.Or(o.Zone, time.UTC)
 	o.Bot = cmp.Or(cleanName(o.Bot), "bot")
 	o.Channel = cmp.Or(cleanName(o.Channel), "web")
+	if o.Session == nil {
+		o.Session = new(session.Defaults())
+	}
 	r, err := rows.NewReader(in)
 	if err != nil {
 		return nil, err
@@ -101,8 +105,8 @@ func fill(ctx context.Context, log *Log, s *scanner, o Options) error {
 	}
 	a := &assembler{
 		log: log, options: o, pairs: s.allRoles == nil, hasUsers: s.filled[colUser], lacksIDs: s.lacksIDs(),
-		direction: c.order.direction(s.nested),
-		reversed:  c.order.reversed(s.nested), usePositions: c.order.positionsAgree(s.column(colPosition) == nil),
+		timeouts: o.Session.TimeoutsByChannel(), direction: c.order.direction(s.nested),
+		reversed: c.order.reversed(s.nested), usePositions: c.order.positionsAgree(s.column(colPosition) == nil),
 	}
 	if err := c.byChat.Each(func(key spool.Key, record []byte) error { return cmp.Or(ctx.Err(), a.add(key, record)) }); err != nil {
 		return err

@@ -29,7 +29,7 @@ type entry struct {
 	timeCell, answerTimeCell        string // until the format of the times is known
 }
 
-type flags uint16
+type flags uint32
 
 const (
 	hasText flags = 1 << iota // for a row with a question and an answer: it has a question
@@ -45,12 +45,20 @@ const (
 	userIsChat
 	isAutomated // a column other than the role shows that the bot wrote the row
 	isManual    // a column other than the role shows that a human agent wrote the row
-	isHandover  // a row: the chat was handed over; a message: the request follows it
+	isHandover  // the row says that the chat was handed over
 	onlySegment // the row is not a message, and is kept only to give its chat a segment
 	hasToolCall
+	precedesRequest // the request for a human agent follows the message
+	awaitsOperator  // the chat stays open after the message, because a human agent will reply
 )
 
 func (e *entry) is(f flags) bool { return e.flags&f != 0 }
+
+// hasQuestion reports whether a row has a message of the user.
+func (e *entry) hasQuestion() bool {
+	isPair := e.role == roleUnknown
+	return e.role == roleUser || isPair && e.is(hasText)
+}
 
 // byBot reports whether a row has a message of the bot.
 func (e *entry) byBot() bool { return e.role == roleBot || e.is(hasAnswer) }
@@ -71,7 +79,7 @@ func (e *entry) texts() [7]*string {
 
 // appendTo encodes e for a temporary file. No text of an entry is longer than 255 bytes.
 func (e *entry) appendTo(b []byte) []byte {
-	b = binary.LittleEndian.AppendUint16(b, uint16(e.flags))
+	b = binary.LittleEndian.AppendUint32(b, uint32(e.flags))
 	b = append(b, e.roleValue, byte(e.role), byte(e.input), byte(e.rating), e.score, e.unknownKind)
 	for _, m := range e.marks {
 		b = append(b, byte(m))
@@ -88,14 +96,15 @@ func (e *entry) appendTo(b []byte) []byte {
 
 // decode reverses appendTo. The entry does not share memory with b.
 func (e *entry) decode(b []byte) {
-	e.flags = flags(binary.LittleEndian.Uint16(b))
-	e.roleValue = b[2]
-	e.role = role(b[3])
-	e.input = event.Input(b[4])
-	e.rating = event.Rating(b[5])
-	e.score = b[6]
-	e.unknownKind = b[7]
-	b = b[8:]
+	e.flags = flags(binary.LittleEndian.Uint32(b))
+	b = b[4:]
+	e.roleValue = b[0]
+	e.role = role(b[1])
+	e.input = event.Input(b[2])
+	e.rating = event.Rating(b[3])
+	e.score = b[4]
+	e.unknownKind = b[5]
+	b = b[6:]
 	for i := range e.marks {
 		e.marks[i] = mark(b[i])
 	}

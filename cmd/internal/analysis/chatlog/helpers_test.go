@@ -42,7 +42,9 @@ func eventsOf(t testing.TB, log *Log) (events []event.Event) {
 	decoder, ids := event.NewDecoder(event.Config{TypePrefix: "bot."}), map[string]bool{}
 	err := log.Each(func(_ int, e *event.Event) error {
 		var decoded event.Event
-		switch err := decoder.Decode(nil, e.AppendJSON(nil, "bot."), &decoded); {
+		err := decoder.Decode(nil, e.AppendJSON(nil, "bot."), &decoded)
+		decoded.AwaitsOperator = e.AwaitsOperator // not part of the schema
+		switch {
 		case err != nil:
 			return fmt.Errorf("the event %+v is invalid: %w", e, err)
 		case decoded != *e:

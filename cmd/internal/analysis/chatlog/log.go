@@ -35,7 +35,7 @@ func (l *Log) add(key spool.Key, m *entry, record []byte) error {
 	if m.rating != event.Unrated {
 		l.events++
 	}
-	if m.is(isHandover) {
+	if m.is(precedesRequest) {
 		l.events++
 	}
 	if m.score != 0 {
@@ -74,6 +74,7 @@ func (l *Log) Each(f func(line int, e *event.Event) error) error {
 		default:
 			begin(event.MessageOperator)
 		}
+		e.AwaitsOperator = m.is(awaitsOperator)
 		message := e.Message
 		err := f(int(m.line), &e)
 		if err == nil && m.rating != event.Unrated {
@@ -82,7 +83,7 @@ func (l *Log) Each(f func(line int, e *event.Event) error) error {
 			e.Rating = m.rating
 			err = f(int(m.line), &e)
 		}
-		if err == nil && m.is(isHandover) {
+		if err == nil && m.is(precedesRequest) {
 			begin(event.HandoverRequested)
 			e.Via = event.ViaTakeover
 			err = f(int(m.line), &e)

@@ -7,6 +7,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/times"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 // Options override what Read would otherwise recognize or assume.
@@ -21,6 +22,8 @@ type Options struct {
 
 	Bot     string // bot of the rows that name none; the default is "bot"
 	Channel string // channel of the rows that name none; the default is "web"
+
+	Session *session.Config // the timeouts with which the events will be counted; nil means the defaults
 }
 
 // SetColumn parses a value of the flag --column, which has the form MEANING=NAME.

@@ -94,3 +94,17 @@ func spreadSegments(rows []entry) []entry {
 	}
 	return slices.DeleteFunc(rows, func(e entry) bool { return e.is(onlySegment) })
 }
+
+// lengthOfVisit returns the number of leading entries of a chat up to the first long pause. Pauses count only if the user stands for
+// the chat.
+func lengthOfVisit(chat []entry) int {
+	n := 1
+	for n < len(chat) {
+		followsLongPause := chat[n].at-chat[n-1].at >= visitGap
+		if followsLongPause && chat[n].is(userIsChat) {
+			break
+		}
+		n++
+	}
+	return n
+}

@@ -57,6 +57,7 @@ func New(flags *cli.AnalysisFlags, cfg config.Config, std cli.Stdio, logger *slo
 		return nil, nil
 	}
 	options, err := ChatLogOptions(flags, name, cfg.KPIs.Session.Location)
+	options.Session = &cfg.KPIs.Session
 	return &File{Name: name, cfg: cfg, options: options, std: std, logger: logger, commandForPipe: flags.CommandForPipe()}, err
 }
 

@@ -1,0 +1,119 @@
+package chatlog
+
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+// splitChats divides the messages of one chat ID into the chats that the collectors will count. It also places the handover requests,
+// because a request extends the timeout of its chat.
+func splitChats(messages []entry, timeouts session.Timeouts) (chats [][]entry) {
+	s := splitter{timeouts: timeouts, rest: messages}
+	for len(s.rest) > 0 {
+		chats = append(chats, s.next())
+	}
+	return chats
+}
+
+type splitter struct {
+	timeouts  session.Timeouts
+	rest      []entry // the messages of the current chat and all later chats
+	afterMark bool    // the previous chat ended with a message that is marked as a handover
+}
+
+// next removes the first chat from s.rest and returns it.
+func (s *splitter) next() []entry {
+	chat, lastActivity := s.firstChat(s.rest)
+	requested := s.placeHandover(chat)
+	if !requested && s.operatorReplies(chat, lastActivity) {
+		chat[len(chat)-1].flags |= awaitsOperator
+		chat, _ = s.firstChat(s.rest)
+		s.placeHandover(chat)
+	}
+	chat, _ = s.firstChat(s.rest)
+	s.rest = s.rest[len(chat):]
+	s.afterMark = marksHandover(chat[len(chat)-1])
+	return chat
+}
+
+// firstChat returns the messages before the first timeout, and the time from which that timeout runs.
+func (s *splitter) firstChat(messages []entry) (chat []entry, lastActivity int64) {
+	timeout := s.timeouts.Idle
+	lastActivity = messages[0].at
+	for i := range messages {
+		m := &messages[i]
+		if i > 0 && m.at-lastActivity >= int64(timeout) {
+			return messages[:i], lastActivity
+		}
+		isUserAction := m.role == roleUser || m.is(precedesRequest)
+		if isUserAction || !s.timeouts.UserSession {
+			lastActivity = m.at
+		}
+		if m.is(precedesRequest | awaitsOperator) {
+			timeout = s.timeouts.Operator
+		}
+	}
+	return messages, lastActivity
+}
+
+// operatorReplies reports whether a human agent replies to the current chat after its idle timeout, but within the operator timeout.
+// The user may write again while waiting. If the bot answers that message, it has started a new chat.
+func (s *splitter) operatorReplies(chat []entry, lastActivity int64) bool {
+	if !slices.ContainsFunc(chat, byUser) {
+		return false
+	}
+	wasServed := byOperator(chat[len(chat)-1])
+	askedAgain := false
+	for i := len(chat); i < len(s.rest) && s.rest[i].at-lastActivity < int64(s.timeouts.Operator); i++ {
+		switch author := s.rest[i].role; {
+		case author == roleOperator:
+			return true
+		case author == roleUser && wasServed, author == roleBot && askedAgain:
+			return false
+		case author == roleUser:
+			askedAgain = true
+		}
+	}
+	return false
+}
+
+// placeHandover sets precedesRequest on at most one message of the current chat, and reports whether it did.
+func (s *splitter) placeHandover(chat []entry) bool {
+	later := s.rest[len(chat):]
+	beforeMark := len(later) > 0 && marksHandover(later[0])
+	hasUser := slices.ContainsFunc(chat, byUser)
+	if !hasUser && (s.afterMark || beforeMark) {
+		return false // a notification only repeats the mark of a neighboring chat, and a request would make it count as a chat
+	}
+	at := slices.IndexFunc(chat, marksHandover)
+	marksWholeChat := !slices.ContainsFunc(chat, func(m entry) bool { return !marksHandover(m) })
+	isMarkedLater := at < 0 && hasUser && s.startsWithMarkedReply(later)
+	if marksWholeChat || isMarkedLater {
+		at = len(chat) - 1 // the marks do not say when the handover was requested
+	}
+	if operator := slices.IndexFunc(chat, byOperator); operator >= 0 {
+		at = min(at, operator-1)
+	}
+	if at < 0 {
+		return false
+	}
+	chat[at].flags |= precedesRequest
+	return true
+}
+
+// startsWithMarkedReply reports whether a human agent opens the first chat in messages, and that chat marks a handover. The request must
+// then have been made in the previous chat.
+func (s *splitter) startsWithMarkedReply(messages []entry) bool {
+	if len(messages) == 0 || !byOperator(messages[0]) {
+		return false
+	}
+	chat, _ := s.firstChat(messages)
+	return slices.ContainsFunc(chat, marksHandover)
+}
+
+func byUser(m entry) bool { return m.role == roleUser }
+
+func byOperator(m entry) bool { return m.role == roleOperator }
+
+func marksHandover(m entry) bool { return m.is(isHandover) }
