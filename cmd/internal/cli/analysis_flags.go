@@ -88,7 +88,8 @@ func AddAnalysisFlags(cmd *kingpin.CmdClause, c AnalysisCommand) *AnalysisFlags 
 		"time, role, question and answer. Can be repeated. By default, columns are recognized by their names and values.").
 		PlaceHolder("MEANING=COLUMN").NoEnvar().StringsVar(&f.Columns)
 	cmd.Flag("role", "Meaning of a value in the role column of a chat log, such as agent=bot. The role is "+
-		"user, bot, operator (a human agent) or skip. To exclude a kind of row, skip its value, as in link_click=skip. Can be repeated.").
+		"user, bot, operator (a human agent) or skip. To exclude a kind of row, skip its value, as in link_click=skip. "+
+		"To name a value of the handover column that marks a handover, use operator, as in TO_SUPPORT=operator. Can be repeated.").
 		PlaceHolder("VALUE=ROLE").NoEnvar().StringsVar(&f.Roles)
 	cmd.Flag("date-order", "Order of day, month and year in the dates of a chat log: dmy, mdy or ymd. Needed only if the dates are "+
 		"ambiguous.").PlaceHolder("ORDER").NoEnvar().StringVar(&f.DateOrder)

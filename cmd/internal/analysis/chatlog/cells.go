@@ -194,15 +194,6 @@ func isFallbackIntent(cell string) bool {
 	return strings.Contains(name, "fallback") || name == "nomatch" || name == "sysnomatchdefault"
 }
 
-var handoverWords = strings.Fields("escalated escalation handover handoff handedover handedoff transferredtoagent transferredtohuman")
-
-func isHandoverWord(cell string) bool { return slices.Contains(handoverWords, fold(cell)) }
-
-func isHandoverValue(cell string) bool {
-	yes, _ := parseBool(cell)
-	return yes || isHandoverWord(cell)
-}
-
 // isSet reports whether a cell has a value other than false.
 func isSet(cell string) bool {
 	yes, ok := parseBool(cell)

@@ -17,7 +17,7 @@ func TestCellsAreClassified(t *testing.T) {
 		"sentence":  {looksLikeSentence, "a b c d|why?|no!|a\nb|Thank you.", "Ann Marie Lee|Dr.|c-1"},
 		"personal":  {mayBePersonal, "u123|a@b|why?", "participant12|link click"},
 		"fallback":  {isFallbackIntent, "Default Fallback Intent|NO_MATCH|sys.no-match-default", "match|order"},
-		"handover":  {isHandoverValue, "Yes|1|Escalated|Handed off", "no|resolved|"},
+		"handover":  {newScanner(&layout{}, Options{}).isHandoverValue, "Yes|1|Escalated|Handed off", "no|resolved|"},
 		"set":       {isSet, "true|Ann", "|false|0|None"},
 		"anonymous": {isAnonymous, "anonymous|Guest", "0|ann"},
 		"number":    {isNumber, "1,5|-2|.5|５", "|1,5,0|+Inf|one"},

@@ -19,10 +19,11 @@ type chatStats struct {
 
 	messages       [roleSkip]int
 	turns          [roleSkip]int // runs of consecutive messages with the same role
-	emptyQuestions int           // messages of users without any content
-	withToolCall   int           // messages of the bot whose row also has a tool call, and which the bot follows up
-	botAnswers     int           // messages of the bot that directly follow a message of the user
-	lateBotAnswers int           // those that come after a pause that would end a chat
+	fallbacks      int
+	emptyQuestions int // messages of users without any content
+	withToolCall   int // messages of the bot whose row also has a tool call, and which the bot follows up
+	botAnswers     int // messages of the bot that directly follow a message of the user
+	lateBotAnswers int // those that come after a pause that would end a chat
 
 	unknownKinds [math.MaxUint8 + 1]kindStats // by kindValue.number
 }
@@ -81,6 +82,9 @@ func (s *chatStats) addTurn(turn, rest []entry) {
 		m := &turn[i]
 		s.unknownKinds[m.unknownKind].messages++
 		hasOneKind = hasOneKind && m.unknownKind == last.unknownKind
+		if m.is(isFallback) {
+			s.fallbacks++
+		}
 		if m.role == roleUser && m.input == event.InputOther {
 			s.emptyQuestions++
 		}

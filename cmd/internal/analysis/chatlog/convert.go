@@ -5,6 +5,7 @@ import (
 	"errors"
 	"slices"
 
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chatlog/rows"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/spool"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
@@ -18,6 +19,9 @@ type converter struct {
 	byChat        spool.Sorter
 	keepInternal  bool // internal rows count as messages, because the table has no others
 
+	convertedRows int
+	usedSample    []rows.Row // the rows of the sample that are messages
+	fallbackMarks int        // rows that mark a fallback
 	usedRows      int
 	withoutAnswer int            // used rows that are not a question with its answer
 	skippedTexts  int            // rows with text that were skipped because of their role or kind
@@ -156,6 +160,10 @@ func (c *converter) convert(record []byte) error {
 	if c.csat.scale != nil {
 		e.score = c.csat.scores[e.marks[c.csat.index]]
 	}
+	c.convertedRows++
+	if e.is(isFallback) {
+		c.fallbackMarks++
+	}
 	chat := hash(e.chat)
 	if reason == "" {
 		c.countUsed(chat, &e)
@@ -182,6 +190,9 @@ func (c *converter) store(chat int64, e *entry) error {
 
 func (c *converter) countUsed(chat int64, e *entry) {
 	c.usedRows++
+	if c.convertedRows <= len(c.sample) {
+		c.usedSample = append(c.usedSample, c.sample[c.convertedRows-1])
+	}
 	c.order.observe(chat, e)
 	if !e.is(hasAnswer) {
 		c.withoutAnswer++

@@ -25,7 +25,9 @@ func describe(c *converter, a *assembler) {
 	s.HasUsers = c.filled[colUser]
 	s.HasBots = c.filled[colBot]
 	s.HasChannels = c.filled[colChannel]
-	s.HasFallbacks = c.filled[colFallback] || c.filled[colIntent]
+	deniesFallbacks := c.filled[colFallback] && c.fallbackMarks == 0
+	s.HasFallbacks = a.stats.fallbacks > 0 || deniesFallbacks
+	s.HasHandovers = a.stats.messages[roleOperator] > 0 || c.recordsHandovers()
 	s.HasResponseTimes = 2*a.timedAnswers > a.answers
 	s.AlwaysAnswered = a.pairs && c.withoutAnswer == 0
 	s.RowsAreChats = a.pairs && !c.filled[colChat] && !c.filled[colUser]
@@ -134,8 +136,13 @@ func addWarnings(c *converter, a *assembler) {
 		c.warn("%d of %d nested replies have no time. They get the time of the previous message, and count as immediate.",
 			c.undatedReplies, c.replies)
 	}
-	c.warnAboutUnusedOutcomes()
+	c.warnAboutUnusedOutcomes(c.usedSample)
 	c.warnAboutUnusedSkips()
+	c.warnAboutUnknownHandovers()
+	if c.fallbackMarks > 0 && !c.summary.HasFallbacks {
+		c.warn("A fallback is marked in %s, but no message of the bot follows, so the fallback rate is unknown. "+
+			"To ignore the marks, add --column fallback= --column intent=.", countRows(c.fallbackMarks))
+	}
 	if exceeds(a.earlyAnswers, a.answers, maxLostShare) && a.timedAnswers > 0 {
 		c.warn("%d of %d answers are dated just before their questions and count as immediate, so the response times are too short. "+
 			"If another column has exact times, add --column time=NAME.", a.earlyAnswers, a.answers)

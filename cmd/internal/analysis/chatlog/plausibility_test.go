@@ -2,6 +2,7 @@ package chatlog
 
 import (
 	"fmt"
+	"regexp"
 	"slices"
 	"strings"
 	"testing"
@@ -30,6 +31,18 @@ func firstSentences(warnings []string) string {
 		sentences = append(sentences, sentence)
 	}
 	return strings.Join(sentences, "\n")
+}
+
+var suggestion = regexp.MustCompile(`( --(column|role) \w+=\w*)+`)
+
+// suggestedFlags returns the alternatives that a warning suggests, except for those with a placeholder.
+func suggestedFlags(warning string) (alternatives [][]string) {
+	for _, flags := range suggestion.FindAllString(warning, -1) {
+		if flags == strings.ToLower(flags) {
+			alternatives = append(alternatives, strings.Split(flags, " --")[1:])
+		}
+	}
+	return alternatives
 }
 
 func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
@@ -161,6 +174,15 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 			"an unknown flag for fallbacks", chatTable("question,answer,hit_fallback", "a,a,no a,a,yes"),
 			"Column hit_fallback appears to mark fallbacks, which are not counted", "column fallback=hit_fallback",
 		},
+		{"a flag for fallbacks only in traces", chatTable("role,gpt_fallback", "user, debug,true bot, user, debug,false bot,"), "", ""},
+		{
+			"fallbacks in an unknown column of actions", chatTable("role,x", "user, action,default_fallback bot,"),
+			"Column x appears to mark fallbacks, which are not counted", "column intent=x",
+		},
+		{
+			"fallbacks without a reply", chatTable("role,intent", "user, action,default_fallback user, bot,"),
+			"A fallback is marked in 1 row, but no message of the bot follows, so the fallback rate is unknown", "",
+		},
 		{
 			"no IDs", "time,role,x\n1740823200,user,a\n1740823201,bot,a\n",
 			"No column identifies the chat or the user, so a pause of 30 minutes starts a new chat, and simultaneous chats count as one",
@@ -173,6 +195,11 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 		}
 		t.Run(test.name, func(t *testing.T) {
 			require.Equal(t, test.want, firstSentences(warnings))
+			for _, warning := range warnings {
+				for _, flags := range suggestedFlags(warning) {
+					require.NotContains(t, readText(t, test.table, flags...).Summary.Warnings, warning, "with %q", flags)
+				}
+			}
 			if test.flag != "" {
 				require.Empty(t, readText(t, test.table, test.flag).Summary.Warnings)
 			}

@@ -53,7 +53,7 @@ func (l *layout) suits(m meaning, c *column) bool {
 		return !c.outer && c.mostly(isBool)
 	case colHandover:
 		isFlag := !outcomeNames.has(c) && c.mostly(isBool)
-		return isFlag || slices.ContainsFunc(c.values, isHandoverWord)
+		return isFlag || slices.ContainsFunc(c.values, l.namesHandover)
 	case colPosition:
 		return !c.outer && c.mostly(isNumber)
 	case colKind:

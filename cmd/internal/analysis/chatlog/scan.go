@@ -29,6 +29,7 @@ type scanner struct {
 	times, answerTime *times.Column
 	fallbackIntents   memo[bool]
 	handovers         memo[bool]
+	handoverCodes     bool // see hasHandoverCodes
 
 	filled     [numMeanings]bool // a cell had a usable value
 	unreadable [numMeanings]int  // number of cells that were ignored
@@ -39,7 +40,7 @@ type scanner struct {
 func newScanner(l *layout, o Options) *scanner {
 	s := &scanner{
 		layout: l, times: times.NewColumn(o.Zone, o.DateOrder), answerTime: times.NewColumn(o.Zone, o.DateOrder),
-		fallbackIntents: memo[bool]{}, handovers: memo[bool]{},
+		fallbackIntents: memo[bool]{}, handovers: memo[bool]{}, handoverCodes: l.hasHandoverCodes(),
 	}
 	if l.roles != nil {
 		s.allRoles = newRoleTable(l.roles.column, l.roles.recipient, l.givenRoles)
@@ -205,10 +206,7 @@ func (s *scanner) scanDetails(row rows.Row, e *entry) {
 		e.flags |= isManual
 		s.filled[colOperator] = true
 	}
-	if cell := s.column(colHandover).cell(row); cell != "" && s.handovers.get(cell, isHandoverValue) {
-		e.flags |= isHandover
-		s.filled[colHandover] = true
-	}
+	s.scanHandover(row, e)
 	for _, c := range s.of[colIntent] {
 		if cell := c.cell(row); cell != "" && s.fallbackIntents.get(cell, isFallbackIntent) {
 			e.flags |= isFallback

@@ -25,6 +25,7 @@ type Summary struct {
 	HasBots          bool `json:"has_bots"`
 	HasChannels      bool `json:"has_channels"`
 	HasFallbacks     bool `json:"has_fallbacks"`
+	HasHandovers     bool `json:"has_handovers"` // in a column, or as messages of human agents
 	HasResponseTimes bool `json:"has_response_times"`
 
 	// These fields report that the layout of the table dictates some KPIs, which are then unknown too.

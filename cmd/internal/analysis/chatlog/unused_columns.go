@@ -67,8 +67,8 @@ func (c *column) publicName() string {
 }
 
 // warnAboutUnusedOutcomes warns if a column that was not recognized appears to mark handovers or fallbacks. Without them, the
-// containment rate is too high.
-func (s *scanner) warnAboutUnusedOutcomes() {
+// containment rate is too high. The argument holds the rows of the sample that count as messages.
+func (s *scanner) warnAboutUnusedOutcomes(messages []rows.Row) {
 	candidates := s.unusedColumns()
 	for _, c := range s.kinds {
 		candidates = append(candidates, c.column)
@@ -82,12 +82,19 @@ func (s *scanner) warnAboutUnusedOutcomes() {
 	if !s.given[colHandover] && !s.filled[colHandover] {
 		candidates = slices.Concat(candidates, s.of[colIntent])
 		suggest(colHandover, "handovers", func(c *column) bool {
+			// In a column of kinds, --role only says that a kind is a message.
+			if !kindNames.has(c) && slices.ContainsFunc(c.values, s.isGivenHandover) {
+				return true
+			}
 			return c.hasLabel(isHandoverWord) || c.isFlagNamed("escalat", "handover", "handoff", "transferred", "needshuman", "tohuman")
 		})
 	}
 	if !s.given[colFallback] && !s.given[colIntent] && !s.filled[colFallback] && !s.filled[colIntent] {
 		suggest(colIntent, "fallbacks", func(c *column) bool { return c.hasLabel(isFallbackIntent) && !hasWord(c.name, "model", "provider") })
-		suggest(colFallback, "fallbacks", func(c *column) bool { return c.isFlagNamed("fallback") })
+		suggest(colFallback, "fallbacks", func(c *column) bool {
+			// A flag that only traces have describes a step of the bot rather than its answer.
+			return c.isFlagNamed("fallback") && slices.ContainsFunc(messages, func(row rows.Row) bool { return c.cell(row) != "" })
+		})
 	}
 }
 
