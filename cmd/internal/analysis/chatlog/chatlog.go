@@ -36,14 +36,7 @@ func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	if err != nil {
 		return nil, err
 	}
-	sample, err := readSample(r)
-	if err != nil {
-		return nil, err
-	}
-	if len(sample) == 0 {
-		return nil, errors.New("the table has no usable rows" + describeSkipped(r.Skipped()))
-	}
-	l, err := newLayout(r, sample, o)
+	l, r, err := chooseLayout(r, o)
 	if err != nil {
 		return nil, err
 	}

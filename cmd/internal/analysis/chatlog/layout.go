@@ -126,7 +126,7 @@ func (l *layout) assign(m meaning, name string) error {
 		name = name[:i]
 	}
 	c := l.lookUp(name)
-	if m == colText || m == colQuestion || m == colAnswer {
+	if m.isContent() {
 		l.useParent(m, name)
 		if len(l.of[m]) > 0 {
 			return nil

@@ -103,6 +103,9 @@ var meaningNames = [numMeanings]string{
 
 func (m meaning) String() string { return meaningNames[m] }
 
+// isContent reports whether m is the text of a message, which can be spread over the keys of a JSON object.
+func (m meaning) isContent() bool { return m == colText || m == colQuestion || m == colAnswer }
+
 func parseMeaning(name string) (meaning, error) {
 	i := slices.IndexFunc(meaningNames[:], func(known string) bool { return fold(known) == fold(name) })
 	if i < 0 {

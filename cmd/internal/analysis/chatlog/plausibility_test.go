@@ -33,7 +33,7 @@ func firstSentences(warnings []string) string {
 	return strings.Join(sentences, "\n")
 }
 
-var suggestion = regexp.MustCompile(`( --(column|role) \w+=\w*)+`)
+var suggestion = regexp.MustCompile(`( --(column|role) \w+=(\w+(\.\w+)*)?)+`)
 
 // suggestedFlags returns the alternatives that a warning suggests, except for those with a placeholder.
 func suggestedFlags(warning string) (alternatives [][]string) {
@@ -182,6 +182,10 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 		{
 			"fallbacks without a reply", chatTable("role,intent", "user, action,default_fallback user, bot,"),
 			"A fallback is marked in 1 row, but no message of the bot follows, so the fallback rate is unknown", "",
+		},
+		{
+			"kinds inside a cell", chatTable("role,payload", `user,"{""type"":""visit""}" user,"{""text"":""a""}" bot,"{""text"":""a""}"`),
+			"The JSON key payload.type appears to mark rows that are not messages, but is not used", "column kind=payload.type",
 		},
 		{
 			"no IDs", "time,role,x\n1740823200,user,a\n1740823201,bot,a\n",

@@ -33,6 +33,9 @@ func readSample(r *rows.Reader) ([]rows.Row, error) {
 		}
 		sample = append(sample, row)
 	}
+	if len(sample) == 0 {
+		return nil, errors.New("the table has no usable rows" + describeSkipped(r.Skipped()))
+	}
 	return sample, nil
 }
 

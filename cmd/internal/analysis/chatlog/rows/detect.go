@@ -9,6 +9,9 @@ import (
 // eventMarks matches text that occurs in CloudEvents, NATS envelopes and OTLP files, even if they are damaged or escaped.
 var eventMarks = regexp.MustCompile(`(?i)spec_?version\\*["']\s*:|"(ce-[a-z]+|hdrs|resource_?(spans|logs|metrics)|scope_?spans)"\s*:`)
 
+// quotedAuthor matches the key for the author of a message in JSON that is quoted in a CSV cell or in a JSON string.
+var quotedAuthor = regexp.MustCompile(`[\\"]"(role|sender|author|speaker)[\\"]"\s*:`)
+
 // maxFailures limits the attempts to parse damaged JSON, each of which may scan the rest of the prefix.
 const maxFailures = 20
 
@@ -37,6 +40,9 @@ func IsTable(prefix []byte) bool {
 		} else {
 			_, rest = cutLine(rest)
 		}
+	}
+	if quotedAuthor.Match(prefix) {
+		return true
 	}
 	if startsWithJSON(prefix) {
 		return table

@@ -38,33 +38,43 @@ func newJSONReader(t *table, sample []byte, in io.Reader) (*jsonReader, error) {
 	j.stream.decoder = jsontext.NewDecoder(&j.stream.input, lenient...)
 	t.hasHeader = true
 	err := j.detect(sample)
-	if t.nested {
-		j.path = append(j.path[:0], ChatNumber...)
-		j.column(false)
-	}
 	return j, err
 }
 
 func (j *jsonReader) next() (Row, error) {
-	for j.returned == len(j.pending) {
-		j.pending = j.pending[:0]
-		j.returned = 0
+	for !j.hasPending() {
 		record, line, err := j.stream.next()
 		if err != nil {
 			return Row{}, err
 		}
-		j.reset(record)
-		if j.parse() != nil {
-			return Row{}, fmt.Errorf("line %d: %w", line, errTooManyValues) // the stream has already checked the syntax
+		if err := j.startRecord(record, line); err != nil {
+			return Row{}, err
 		}
-		j.line = line
-		j.lineOffset = 0
-		j.chat = -1
 		j.queueRecord(0)
 		if j.nested {
 			j.countUnread()
 		}
 	}
+	return j.nextPending()
+}
+
+// startRecord parses a record whose syntax has already been checked.
+func (j *jsonReader) startRecord(record []byte, line int) error {
+	j.pending = j.pending[:0]
+	j.returned = 0
+	j.line = line
+	j.lineOffset = 0
+	j.chat = -1
+	j.reset(record)
+	if j.parse() != nil {
+		return fmt.Errorf("line %d: %w", line, errTooManyValues)
+	}
+	return nil
+}
+
+func (j *jsonReader) hasPending() bool { return j.returned < len(j.pending) }
+
+func (j *jsonReader) nextPending() (Row, error) {
 	p := j.pending[j.returned]
 	j.returned++
 	return j.row(p)

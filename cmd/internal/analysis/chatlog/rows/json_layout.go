@@ -26,18 +26,7 @@ func startsWithJSON(text []byte) bool {
 // detect finds the records in the sample, and decides whether they are rows or chats.
 func (j *jsonReader) detect(sample []byte) error {
 	intact, isLines := intactLines(sample)
-	j.reset(intact)
-	var roots []int32
-	for len(roots) < sampleRecords {
-		root := j.size()
-		err := j.parse()
-		if j.size() > root {
-			roots = append(roots, root)
-		}
-		if err != nil { // the stream reports errors when it reaches them
-			break
-		}
-	}
+	roots := j.parseRoots(intact)
 	j.format = "JSON lines"
 	if len(roots) == 0 {
 		return nil
@@ -70,7 +59,29 @@ func (j *jsonReader) detect(sample []byte) error {
 			records = append(records, record)
 		}
 	}
-	records = records[:min(len(records), sampleRecords)]
+	j.detectNesting(records[:min(len(records), sampleRecords)])
+	return nil
+}
+
+// parseRoots starts a tree with the first top-level values in text, and returns them.
+func (j *jsonReader) parseRoots(text []byte) []int32 {
+	j.reset(text)
+	var roots []int32
+	for len(roots) < sampleRecords {
+		root := j.size()
+		err := j.parse()
+		if j.size() > root {
+			roots = append(roots, root)
+		}
+		if err != nil { // the stream reports errors when it reaches them
+			break
+		}
+	}
+	return roots
+}
+
+// detectNesting decides whether the records are rows or chats.
+func (j *jsonReader) detectNesting(records []int32) {
 	chats, rows := 0, 0
 	for _, record := range records {
 		_, hasOpening := j.opening(record)
@@ -83,9 +94,10 @@ func (j *jsonReader) detect(sample []byte) error {
 	j.nested = chats > rows
 	if j.nested {
 		j.format += " with nested messages"
+		j.path = append(j.path[:0], ChatNumber...)
+		j.column(false)
 	}
 	j.stream.signature = j.findSignature(records)
-	return nil
 }
 
 // intactLines reports whether most of the first lines are JSON objects, and if so returns those lines. Otherwise, it returns the sample.
