@@ -108,6 +108,8 @@ var (
 	).formerly("Chats that held").looksBack(EarlierChats)
 
 	engaged = All(ChatsOutcome).Not("outcome", session.Unengaged)
+	// explicitOutcomes cannot follow from messages alone. Each has its own series, so that a signal matches its row in a table.
+	explicitOutcomes = ended(session.Unengaged).And(ended(session.Resolved)).And(ended(session.Transferred))
 )
 
 // The numerators and denominators of the KPIs for a single chat.
@@ -199,14 +201,16 @@ func newChats(d deps) *Module {
 		},
 		Signals: []Signal{
 			chatOutcomes(All(ChatsOutcome)),
+			containedOutcomes(Containment.Numerator.And(ChatsWithoutRecontact.Numerator)),
 			wholeChats(All(ChatDuration).And(All(ChatUserMessages))),
-			signal("fallbacks", All(Fallbacks)).reveals(AspectFallback).inColumn("fallback", "intent"),
+			fallbackMarks(All(Fallbacks)),
 			signal("proactive messages", All(ProactiveChats)).inferred(),
 			userIDs(ChatsRecontacted),
 			// Many chat logs give a question and its answer the same time, so these durations are all 0.
 			signal("separate times for questions and answers", TimeToAnswer.Numerator).inferred().inColumn("response_time", "answer_time"),
 			signal("closed chats with a measurable duration", LengthOfChat.Numerator).inferred(),
 			signal("escalated chats", All(ChatsOutcome).Is("outcome", session.Escalated)).inferred(),
+			onlyInEvents("chat starts and ends", explicitOutcomes),
 		},
 		KPIs: []KPI{
 			Chats, LengthOfChat, MessagesPerChat, Containment, AbandonedChats, FallbackRate, TimeToAnswer, ProactiveReplyRate,

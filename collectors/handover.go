@@ -140,6 +140,9 @@ func newHandover(d deps) *Module {
 			// A chat log can mark handovers and yet omit everything that the human agents did.
 			signal("replies to handover requests", All(HandoverWait), HandoverUnanswered).hasDefault().inferred(),
 			userIDs(HandoverUsers),
+			fallbackMarks(DirectRequests.Numerator.And(RequestsAfterFailure.Numerator)),
+			onlyInEvents("clicks on the operator button", RequestsByButton.Numerator),
+			onlyInEvents("ticket requests", All(HandoverRequests).Is("via", event.ViaTicket)),
 		},
 		KPIs: []KPI{
 			UsersHandoverRate, ChatsHandoverRate, ChatsWithRequests, ChatsWithoutRequests,

@@ -95,6 +95,7 @@ func newSegments(d deps) *Module {
 			signal("escalated chats with a segment", All(SegmentChats).Is("outcome", session.Escalated)).inferred(),
 			signal("CSAT ratings with a segment", All(SegmentCSATVotes), SegmentCSATPoints).inferred(),
 			chatOutcomes(segmentContainment.Numerator.And(segmentAbandonment.Numerator)),
+			containedOutcomes(segmentContainment.Numerator),
 		},
 		KPIs:       []KPI{ChatsBySegment},
 		Breakdowns: []Breakdown{segmentTable},

@@ -45,6 +45,7 @@ type LogLayout uint8
 const (
 	AlwaysAnswered LogLayout = iota + 1 // every question has an answer, and nothing reveals handovers or fallbacks
 	RowsAreChats                        // every question counts as a separate chat
+	OnlyDialog                          // nothing reveals handovers or fallbacks, so every answered chat counts as contained
 )
 
 // signal returns a signal that is present if evidence is positive. The series of evidence and all
@@ -66,6 +67,19 @@ func userIDs(metrics ...*metric.Def) Signal {
 // chatOutcomes returns the signal for series that are meaningless unless a chat can fail.
 func chatOutcomes(c Count) Signal {
 	return Signal{Name: "chat outcomes", HiddenBy: AlwaysAnswered, series: c.Series}
+}
+
+// containedOutcomes returns the signal for series that are meaningless unless an answered chat can fail.
+func containedOutcomes(c Count) Signal {
+	return Signal{Name: "outcomes of answered chats", HiddenBy: OnlyDialog, series: c.Series}
+}
+
+// onlyInEvents returns the signal for series that no row of a chat log can increase.
+func onlyInEvents(name string, c Count) Signal { return signal(name, c).hasDefault().inferred() }
+
+// fallbackMarks returns the signal for series that are meaningless unless the input marks fallbacks.
+func fallbackMarks(c Count) Signal {
+	return Signal{Name: "fallbacks", Evidence: All(Fallbacks), series: c.Series}.reveals(AspectFallback).inColumn("fallback", "intent")
 }
 
 // wholeChats returns the signal for series that are meaningless unless a chat can have several questions.

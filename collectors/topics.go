@@ -55,6 +55,7 @@ func newTopics(d deps) *Module {
 			signal("topics", All(TopicChats)).inColumn("topic"),
 			signal("escalated chats with a topic", escalatedWithTopic).inferred(),
 			chatOutcomes(containedWithTopic.And(abandonedWithTopic)),
+			containedOutcomes(containedWithTopic),
 		},
 		KPIs:       []KPI{ChatsByTopic},
 		Breakdowns: []Breakdown{topicTable},

@@ -13,6 +13,7 @@ type ChatLog struct {
 	Columns        []string // the meanings of the recognized columns, as in the flag --column
 	NoUsers        bool     // the log does not identify users
 	HasFallbacks   bool     // the log marks fallbacks, so that a log without any has a fallback rate of 0%
+	NoHandovers    bool     // the log has neither a usable handover column nor messages from human agents
 	AlwaysAnswered bool     // each row is a question with its answer, and no answer is missing
 	RowsAreChats   bool     // each question counts as a separate chat
 }
@@ -22,6 +23,9 @@ var (
 	anyHandovers = &collectors.Signal{Name: "handovers", Columns: []string{"handover"}}
 	anyFallbacks = &collectors.Signal{Name: "fallbacks", Columns: []string{"fallback", "intent"}}
 )
+
+// HasOnlyDialog reports whether the log can show neither handovers nor fallbacks.
+func (l *ChatLog) HasOnlyDialog() bool { return l.NoHandovers && !l.HasFallbacks }
 
 // LacksColumn reports whether the signal needs a column of its own, and no such column was recognized.
 func (l *ChatLog) LacksColumn(s *collectors.Signal) bool { return !s.Inferred && l.columnOf(s) == "" }
@@ -48,6 +52,8 @@ func (l *ChatLog) reason(signals ...*collectors.Signal) string {
 			absent = appendNew(absent, s.Name)
 		case s.HiddenBy == collectors.AlwaysAnswered:
 			clauses = appendNew(clauses, "every row has an answer")
+			clauses = appendNew(clauses, l.reason(anyHandovers, anyFallbacks))
+		case s.HiddenBy == collectors.OnlyDialog:
 			clauses = appendNew(clauses, l.reason(anyHandovers, anyFallbacks))
 		case s.HiddenBy == collectors.RowsAreChats:
 			clauses = appendNew(clauses, "each row counts as one chat")
@@ -80,7 +86,7 @@ func (l *ChatLog) advice(signals ...*collectors.Signal) string {
 	}
 	var flags []string
 	for _, s := range signals {
-		if s.HiddenBy == collectors.AlwaysAnswered {
+		if s.HiddenBy == collectors.AlwaysAnswered || s.HiddenBy == collectors.OnlyDialog {
 			return l.advice(anyHandovers, anyFallbacks)
 		}
 		if s.Columns != nil && l.columnOf(s) == "" {

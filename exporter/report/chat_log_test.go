@@ -87,3 +87,30 @@ func TestSignalThatSeveralKPIsNeedIsNamedOnce(t *testing.T) {
 	require.Equal(t, "no column was recognized for handovers or fallbacks", log.reason(anyHandovers, anyFallbacks, anyHandovers))
 	require.Equal(t, " If a column has this data, add --column handover=NAME.", log.advice(anyHandovers, anyHandovers))
 }
+
+func TestContainmentIsUnknownIfTheLogCanShowNeitherHandoversNorFallbacks(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "shop", "a", event.Event{Kind: event.MessageBot, Topic: "returns", Segment: "vip"})
+	l.exchange(logStart.Add(time.Minute), "shop", "b", event.Event{Kind: event.MessageUser})
+	r := l.report(t, readAs(ChatLog{NoHandovers: true}))
+	requireValues(t, r, map[string]string{"Containment rate": "", "Abandonment rate": "0.5"})
+	require.NotRegexp(t, `Containment.*,ratio,\d`, render(t, r.CSV))
+	const note = "Unknown, because no column was recognized for handovers or fallbacks. " +
+		"If a column has this data, add --column handover=NAME or --column fallback=NAME."
+	require.Equal(t, Table{Title: "Money saved", Note: note}, r.moneySaved())
+	require.Equal(t, []string{"Containment rate: " + note}, r.LayoutNotes())
+	for _, log := range []ChatLog{{}, {NoHandovers: true, HasFallbacks: true}} {
+		requireValues(t, l.report(t, readAs(log)), map[string]string{"Containment rate": "0.5"})
+	}
+}
+
+func TestOutcomesAndCausesThatNoRowCanProduceAreUnknown(t *testing.T) {
+	var l chatLog
+	l.exchange(logStart, "shop", "a", event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover})
+	r := l.report(t, readAs(ChatLog{}))
+	requireValues(t, r, map[string]string{"Chats with requests": "1", "Direct requests": "", "Requests after fallback": ""})
+	require.Equal(t, []string{"escalated|1|100.0%", "abandoned|0|0.0%", "answered|0|0.0%"}, tableLines(r, "Chat outcomes")[1:])
+	require.Contains(t, render(t, r.CSV), `"Chat outcomes, Chats: resolved",count,,`)
+	requireValues(t, l.report(t, readAs(ChatLog{HasFallbacks: true})),
+		map[string]string{"Direct requests": "1", "Requests after fallback": "0", "Requests after operator button": ""})
+}

@@ -89,6 +89,8 @@ func (r *Report) hasLayout(layout collectors.LogLayout, within Pair) bool {
 		return false
 	case layout == collectors.RowsAreChats:
 		return log.RowsAreChats
+	case layout == collectors.OnlyDialog:
+		return log.HasOnlyDialog()
 	default:
 		return log.AlwaysAnswered && r.hides(collectors.AspectHandover, within) && r.hides(collectors.AspectFallback, within)
 	}

@@ -38,7 +38,7 @@ func TestReportSourceDescribesTheFile(t *testing.T) {
 	about, warnings := source.Notes()
 	require.Equal(t, in.file.Log.Summary.Lines(), about)
 	require.Equal(t, in.file.Log.Summary.Warnings, warnings)
-	require.Equal(t, &report.ChatLog{NoUsers: true, AlwaysAnswered: true, RowsAreChats: true, Columns: []string{"time", "question", "answer"}}, source.ChatLog)
+	require.Equal(t, &report.ChatLog{NoUsers: true, NoHandovers: true, AlwaysAnswered: true, RowsAreChats: true, Columns: []string{"time", "question", "answer"}}, source.ChatLog)
 
 	require.True(t, inputWithBudget(t, defaultBudget, "-").reportSource(readOptions{}).SinglePass)
 }

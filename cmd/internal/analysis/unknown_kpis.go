@@ -18,7 +18,10 @@ func (in *eventInput) describeChatLog() *report.ChatLog {
 		return nil
 	}
 	s := &in.file.Log.Summary
-	log := &report.ChatLog{NoUsers: !s.HasUsers, HasFallbacks: s.HasFallbacks, AlwaysAnswered: s.AlwaysAnswered, RowsAreChats: s.RowsAreChats}
+	log := &report.ChatLog{
+		NoUsers: !s.HasUsers, HasFallbacks: s.HasFallbacks, NoHandovers: !s.HasHandovers,
+		AlwaysAnswered: s.AlwaysAnswered, RowsAreChats: s.RowsAreChats,
+	}
 	for _, c := range s.Columns {
 		log.Columns = append(log.Columns, c.Meaning)
 	}
@@ -52,6 +55,9 @@ func (in *eventInput) whyLayoutDictates(kpi string) (string, error) {
 	log := in.describeChatLog()
 	switch kpi {
 	case collectors.Containment.Name:
+		if log != nil && !log.AlwaysAnswered && log.HasOnlyDialog() {
+			return log.Explain(&collectors.Signal{HiddenBy: collectors.OnlyDialog}), nil
+		}
 		return in.whyOutcomesAreUnknown()
 	case chats.SingleMessageRate.Name, chats.BotMessagesPerChat.Name, chats.RepeatedRate.Name:
 		if log != nil && log.RowsAreChats {
@@ -66,8 +72,10 @@ func (in *eventInput) whyResultIsUnknown(r *whyResult) (string, error) {
 	switch {
 	case !r.question.AboutOutcomes():
 		return in.whyLayoutDictates(r.question.Name())
-	case r.overall().Bad > 0: // A chat can still fail if its answer is very late.
+	case r.overall().Bad > 0: // A chat can still fail if its answer is missing or very late.
 		return "", nil
+	case r.question.Name() == collectors.Containment.Name:
+		return in.whyLayoutDictates(r.question.Name())
 	default:
 		return in.whyOutcomesAreUnknown()
 	}
@@ -84,8 +92,12 @@ func (in *eventInput) hideDictatedKPIs(r *verdict.Result) error {
 		if reason == "" {
 			continue
 		}
-		in.std.Warn(fmt.Sprintf("The KPI %q is unknown, because %s", kpi, reason))
 		markNotMeasured(&r.Comparison, kpi)
+		state := "is unknown"
+		if slices.ContainsFunc(r.KPIs, func(k verdict.Change) bool { return k.Name == kpi }) {
+			state = "has changed, but its values may be too high"
+		}
+		in.std.Warn(fmt.Sprintf("The KPI %q %s, because %s", kpi, state, reason))
 		for i := range r.Bots {
 			markNotMeasured(&r.Bots[i].Comparison, kpi)
 		}
@@ -93,10 +105,10 @@ func (in *eventInput) hideDictatedKPIs(r *verdict.Result) error {
 	return nil
 }
 
-// markNotMeasured moves a KPI to c.NotMeasured, unless it has decided the verdict. It copies the slices, because
+// markNotMeasured moves a KPI to c.NotMeasured, unless it is clearly better or worse. It copies the slices, because
 // comparisons can share them.
 func markNotMeasured(c *verdict.Comparison, kpi string) {
-	i := slices.IndexFunc(c.KPIs, func(k verdict.Change) bool { return k.Name == kpi && !isWorse(k) })
+	i := slices.IndexFunc(c.KPIs, func(k verdict.Change) bool { return k.Name == kpi && !isWorse(k) && k.Assessment != verdict.Better })
 	if i >= 0 {
 		c.KPIs = slices.Delete(slices.Clone(c.KPIs), i, i+1)
 		c.NotMeasured = append(slices.Clone(c.NotMeasured), kpi)

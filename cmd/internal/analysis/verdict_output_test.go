@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -65,6 +66,20 @@ func TestDictatedKPIIsHiddenUnlessItIsWorse(t *testing.T) {
 	want := verdict.Comparison{KPIs: []verdict.Change{worse}, NotMeasured: []string{"Containment rate"}}
 	require.Equal(t, want, r.Comparison)
 	require.Equal(t, want, r.Bots[0].Comparison)
+}
+
+func TestContainmentWithoutHandoversOrFallbacksIsComparedOnlyIfItChanged(t *testing.T) {
+	t.Chdir(t.TempDir())
+	require.NoError(t, os.WriteFile("log.csv", []byte("chat,role,time\nc,user,1740823200\nc,bot,1740823201\n"), 0o600))
+	in := inputWithBudget(t, defaultBudget, "log.csv")
+	defer in.close()
+	require.NoError(t, in.file.Open(t.Context()))
+	for assessment, want := range map[string][]string{verdict.Worse: nil, verdict.Better: nil, verdict.NotSignificant: {"Containment rate"}} {
+		var r verdict.Result
+		r.KPIs = []verdict.Change{{KPI: collectors.Containment, Assessment: assessment}}
+		require.NoError(t, in.hideDictatedKPIs(&r))
+		require.Equal(t, want, r.NotMeasured, assessment)
+	}
 }
 
 func TestGateSaysWhatItWaitsFor(t *testing.T) {
