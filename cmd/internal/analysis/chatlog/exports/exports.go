@@ -1,6 +1,6 @@
 // Package exports holds the rules for the exports of particular products. All other rules of the chat log reader are general.
 //
-// Add a rule only if an export is misread and no general rule would help. Users can always override a rule with --column and --role.
+// The rules are frozen. Users can override them, and describe other exports, with --column and --role.
 package exports
 
 // Export describes how a product's export differs from what the general rules assume. Role values and kinds are written in lower case
