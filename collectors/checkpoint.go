@@ -143,6 +143,7 @@ func (s *Set) Reconfigure(cfg Config) *Set {
 	next := New(cfg)
 	next.onClock = s.onClock
 	next.onFact = s.onFact
+	next.onLost = s.onLost
 	next.onReject = s.onReject
 	var saved []RawSection
 	for _, v := range s.smallSections() {

@@ -24,6 +24,7 @@ type Set struct {
 	bot, channel string              // optional; see Restrict
 	onClock      func(next int64)    // optional; see OnClock
 	onFact       func(*session.Fact) // optional; see OnFact
+	onLost       func()              // optional; see OnLost
 
 	onReject func(int64, *event.Event, *event.Reject) // optional; see OnReject
 }
@@ -146,7 +147,15 @@ func (s *Set) count(f *session.Fact) {
 }
 
 // AddLost records that n messages were removed from the stream before they were read.
-func (s *Set) AddLost(n uint64) { s.stream.lost.Add(0, n) }
+func (s *Set) AddLost(n uint64) {
+	s.stream.lost.Add(0, n)
+	if s.onLost != nil {
+		s.onLost()
+	}
+}
+
+// OnLost registers f to be called by [Set.AddLost].
+func (s *Set) OnLost(f func()) { s.onLost = f }
 
 // Restrict makes the Set count only the events of one bot, one channel or both. An empty name matches
 // all. Other events only advance stream time, as ticks do.

@@ -51,6 +51,7 @@ type Status struct {
 	CheckpointFailed bool             // whether the last attempt to write a checkpoint failed
 
 	stream          stream.Info
+	firstSeq        uint64 // the start of the stream when checkFilteredBatch last asked for it
 	drainedToSeq    uint64 // the stream leader has confirmed that no unread message exists up to this sequence number
 	target          uint64 // the leader's last sequence number at startup, which the engine must reach to catch up
 	replaySince     time.Time
@@ -185,9 +186,9 @@ func (e *Engine) streamOpened(info stream.Info) {
 	s.Pending = info.Pending
 	if info.First > e.position.Seq+1 { // the stream dropped messages before they were read
 		if len(info.Subjects) == 0 { // with a subject filter, nothing counts as lost: the messages may have had other subjects
-			e.addLost(info.First - 1 - e.position.Seq)
+			e.set.AddLost(info.First - 1 - e.position.Seq)
 		}
-		e.recorder.Interrupt()
+		e.noteDropped(info.First)
 		e.position.Seq = info.First - 1
 	}
 	switch {
@@ -225,7 +226,7 @@ func (e *Engine) updateCatchUp(pending uint64) {
 	seq := e.position.Seq
 	owed := e.behindWatermark()
 	s.Pending = pending
-	ended := max(seq, s.drainedToSeq) >= s.target
+	ended := e.readToSeq() >= s.target
 	reached := ended && owed == 0
 	if reached && e.settingsPending {
 		e.applyPendingSettings()

@@ -33,8 +33,9 @@ type Engine struct {
 	// messages. It is zero if no messages are missing.
 	tailMissingSince time.Time
 	reloading        sync.Mutex
-	loadErr          error // why no checkpoint could be loaded; set to nil once the engine recounts the stream instead
-	freshStart       bool  // whether the engine started without a checkpoint
+	querying         sync.Mutex // serializes the calls to Check and Peek while the source is open
+	loadErr          error      // why no checkpoint could be loaded; set to nil once the engine recounts the stream instead
+	freshStart       bool       // whether the engine started without a checkpoint
 
 	decoderConfig atomic.Pointer[event.Config] // a copy of e.active.Events that the decoding goroutine can read without the lock
 
@@ -152,8 +153,9 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
 		}
 		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
-			e.addLost(lost)
+			e.set.AddLost(lost)
 		}
+		e.noteDropped(min(m.Seq, e.status.firstSeq))
 		e.applyMessage(m, &b.results[i])
 		if m.Seq <= e.status.watermarkSeq {
 			e.status.LastScrapeTime = e.set.Clock()

@@ -55,6 +55,8 @@ func (e *Engine) watch(ctx context.Context, stop context.CancelCauseFunc) {
 // messages if they were deleted or are excluded by the subject filter. So if the consumer
 // has no pending messages, checkEnd asks the stream leader whether anything is left to read.
 func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
+	e.querying.Lock()
+	defer e.querying.Unlock()
 	e.mu.Lock()
 	s := e.status
 	at := e.position
@@ -74,7 +76,7 @@ func (e *Engine) checkEnd(ctx context.Context) (caughtUp bool) {
 		}
 	default:
 		if next == nil {
-			e.status.drainedToSeq = max(e.status.drainedToSeq, info.Last)
+			e.noteDrained(info)
 		}
 		e.updateCatchUp(e.status.Pending)
 	}
@@ -100,6 +102,8 @@ func (c *progressChecks) next(interval time.Duration) time.Duration {
 // checkStream verifies that the stream has not been replaced and that its messages are being
 // delivered. If it returns an error, the source must be reopened.
 func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
+	e.querying.Lock()
+	defer e.querying.Unlock()
 	at := e.Position()
 	// Read the position of the last scrape before asking the broker where the stream ends. In the
 	// opposite order, a scrape in between could include messages beyond the reported end, and those
@@ -131,7 +135,7 @@ func (e *Engine) checkStream(ctx context.Context, c *progressChecks) error {
 		c.stalled = 0
 		c.empty++
 		if c.empty >= 2 {
-			e.skipToEnd(at, tail.Last)
+			e.skipToEnd(at, tail)
 		}
 		return nil
 	}
@@ -169,13 +173,14 @@ func (e *Engine) isBehind(at stream.Position, info stream.Info) bool {
 // skipToEnd moves the position to the end of the stream after the leader has confirmed that nothing
 // is left to read. If there is no filter, the skipped messages must have been deleted before they
 // were read, so they are counted as lost.
-func (e *Engine) skipToEnd(at stream.Position, last uint64) {
+func (e *Engine) skipToEnd(at stream.Position, info stream.Info) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if e.position.Seq != at.Seq || e.position.Epoch != at.Epoch {
 		return
 	}
-	e.status.drainedToSeq = max(e.status.drainedToSeq, last)
+	e.noteDrained(info)
+	last := info.Last
 	if len(e.status.stream.Subjects) == 0 && last > at.Seq {
 		e.log.Warn("skipping messages deleted before they were read", "after_sequence", at.Seq, "messages", last-at.Seq)
 		e.set.AddLost(last - at.Seq)

@@ -32,12 +32,6 @@ func (e *Engine) restoreRecorder(cp *Checkpoint) {
 	e.recorder = history.NewRecorder(e.set, zone)
 }
 
-// addLost counts n messages that were removed from the stream before they were read.
-func (e *Engine) addLost(n uint64) {
-	e.set.AddLost(n)
-	e.recorder.Interrupt()
-}
-
 // storeDays writes finished days, which a durable checkpoint must already include, to their files. It returns the days
 // that it could not write. They stay in the checkpoints, so a failure loses nothing and does not affect counting.
 func (e *Engine) storeDays(days []history.File) (left []history.File) {

@@ -108,6 +108,14 @@ func TestLostMessagesLeaveAGapInTheHistory(t *testing.T) {
 	}{
 		"expired":               {nil, expire},
 		"expired with a filter": {[]string{"bot.events.a"}, expire},
+		"deleted":               {nil, func(b *fakeBroker) { b.publish(resumed...) }},
+		"newest messages lost": {nil, func(b *fakeBroker) {
+			messages := slices.Concat(all[:kept-1], resumed)
+			for i := range messages {
+				messages[i].Seq = uint64(i + 1)
+			}
+			b.change(func(b *fakeBroker) { b.messages = messages })
+		}},
 		"stream replaced": {nil, func(b *fakeBroker) {
 			messages := slices.Clone(resumed)
 			for i := range messages {
@@ -131,6 +139,55 @@ func TestLostMessagesLeaveAGapInTheHistory(t *testing.T) {
 			for _, f := range append(unstored, store.storedDays()...) {
 				require.False(t, f.Overlaps(lost), "%s covers a time whose messages were lost", f.Name())
 			}
+		})
+	}
+}
+
+func TestMessagesThatAreLostWhileTheStreamIsOpenLeaveAGap(t *testing.T) {
+	t.Parallel()
+	const kept = 100
+	all := messagesOfDays()
+	resumed := all[len(all)-kept:]
+	skipped := resumed[0].Seq - 1
+	filter := []string{"bot.events.a"}
+	purge := func(b *fakeBroker) { b.messages, b.first = nil, skipped+1 }
+	grow := func(b *fakeBroker) { b.end = skipped }
+	nothing := func(*fakeBroker) {}
+	for name, c := range map[string]struct {
+		filter    []string
+		checked   func(*fakeBroker) // a change that the periodic check sees
+		unchecked func(*fakeBroker) // a change just before the next message
+		wantGap   bool
+	}{
+		"purged":                               {nil, purge, nothing, true},
+		"deleted":                              {nil, grow, nothing, true},
+		"purged between checks":                {nil, nil, purge, true},
+		"purged with a filter":                 {filter, purge, nothing, true},
+		"purged with a filter between checks":  {filter, nil, purge, true},
+		"other subjects":                       {filter, nil, grow, false},
+		"other subjects expired after a check": {filter, grow, purge, false},
+	} {
+		t.Run(name, func(t *testing.T) {
+			store, broker := &memoryStore{}, newBroker(all[:kept:kept])
+			broker.filter = c.filter
+			cfg := testConfig()
+			if c.checked != nil {
+				fastWatch(&cfg)
+			}
+			r := run(t, cfg, broker, store)
+			r.waitLive(kept)
+			if c.checked != nil {
+				broker.change(c.checked)
+				r.waitFor("the check", func() bool { return r.Status().drainedToSeq == skipped })
+			}
+			broker.change(c.unchecked)
+			broker.publish(resumed...)
+			r.waitLive(uint64(len(all)))
+			require.NoError(t, r.close())
+			unstored, _ := r.UnstoredHistory(time.Unix(0, 0))
+			pause := history.Range{From: all[kept-1].Time, To: resumed[0].Time - 1}
+			isRecorded := slices.ContainsFunc(append(unstored, store.storedDays()...), func(f history.File) bool { return f.Overlaps(pause) })
+			require.Equal(t, c.wantGap, !isRecorded, "whether the pause is a gap")
 		})
 	}
 }

@@ -76,6 +76,7 @@ func (e *Engine) follow(ctx context.Context, retry *backoff) error {
 		return err
 	}, func(b *decodedBatch) {
 		retry.reset()
+		e.checkFilteredBatch(ctx, b.Batch)
 		e.applyBatch(b)
 	})
 	return cmp.Or(context.Cause(ctx), err)

@@ -131,6 +131,7 @@ func (e *Engine) restartAt(at stream.Position) {
 	e.digests.reset()
 	e.status.CaughtUp = false
 	e.status.target = 0
+	e.status.firstSeq = 0
 	e.status.drainedToSeq = 0
 }
 
@@ -204,6 +205,7 @@ func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) er
 		"stored", time.Unix(0, d.common.Time).UTC(), "lost", lost, "field", m.Field, "have", m.Have, "want", m.Want)
 	e.history.truncate(d.common)
 	e.lost += lost
+	e.recorder.Interrupt() // the lost messages may include unread messages
 	e.restartAt(stream.Position{Stream: at.Stream, Created: at.Created, Subjects: at.Subjects, Epoch: at.Epoch + 1, Applied: d.common})
 	e.checkpointer.trigger()
 	return nil

@@ -35,6 +35,7 @@ func (f *Fill) finish(until int64) {
 	r.finished = r.Unstored(until)
 	r.set.OnClock(nil)
 	r.set.OnFact(nil)
+	r.set.OnLost(nil)
 }
 
 // Take returns the days that were finished since the last call.

@@ -38,7 +38,7 @@ type lack struct{ knownSince, until int64 }
 const MinVisitHistory = 7 * 24 * time.Hour
 
 // NewRecorder returns a Recorder that follows the set, whose days end at midnight in the given time zone. It takes over
-// the set's OnClock and OnFact. If the set has already counted messages, the history starts at its stream time.
+// the set's OnClock, OnFact and OnLost. If the set has already counted messages, the history starts at its stream time.
 func NewRecorder(set *collectors.Set, zone *time.Location) *Recorder {
 	r := &Recorder{missedUntil: set.Clock()}
 	r.follow(set, zone)
@@ -51,6 +51,7 @@ func (r *Recorder) follow(set *collectors.Set, zone *time.Location) {
 	r.zone = zone
 	set.OnClock(r.Advance)
 	set.OnFact(r.observe)
+	set.OnLost(r.Interrupt)
 	if r.day != nil {
 		r.metrics = newMetricReader(set, r.day)
 		r.metrics.cancelLevels(r.day, r.step)
@@ -80,7 +81,8 @@ func (r *Recorder) Restart(cfg collectors.Config) *collectors.Set {
 	return r.set
 }
 
-// Interrupt notes that messages were lost, so that the history has a gap until the next message.
+// Interrupt notes that messages may have been lost, so that the history has a gap until the next message. A pause of up to
+// one step leaves no gap, because a single deleted message must not make a period incomplete.
 func (r *Recorder) Interrupt() { r.interrupted = true }
 
 // UsersForgotten notes that the Set no longer recognizes the users that it has seen.

@@ -170,6 +170,16 @@ func TestLostMessagesLeaveAGap(t *testing.T) {
 	}
 }
 
+func TestLostMessagesLeaveAGapInAFill(t *testing.T) {
+	c := newCounter(collectors.Defaults())
+	fill := NewFill(c.set, c.cfg, afterHours(5), 0)
+	c.send(start)
+	c.set.AddLost(1)
+	c.send(start.Add(5 * time.Hour))
+	fill.Finish()
+	require.Equal(t, []Range{{afterHours(0) - 1, afterHours(0)}, {afterHours(5) - 1, afterHours(5)}}, rangesOf(fill.Take()))
+}
+
 func TestAJumpToTheEndOfTimeAddsFewFiles(t *testing.T) {
 	c := newCounter(collectors.Defaults())
 	c.send(start)
