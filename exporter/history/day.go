@@ -1,9 +1,11 @@
 package history
 
 import (
+	"slices"
 	"strings"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
@@ -12,6 +14,13 @@ type Range struct{ From, To int64 }
 
 // Overlaps reports whether the ranges have any time in common.
 func (r Range) Overlaps(other Range) bool { return r.From < other.To && r.To > other.From }
+
+func (r Range) isEmpty() bool { return r.From >= r.To }
+
+// touches reports whether r includes any time of the step.
+func (r Range) touches(s Step) bool {
+	return !r.isEmpty() && stepOf(r.From+1) <= s && s <= stepOf(r.To)
+}
 
 // Resolution is the length of a Step. Every time zone starts its days at a multiple of it.
 const Resolution = 15 * time.Minute
@@ -88,9 +97,19 @@ func (p Point) Series() (index int, f Field) { return int(uint32(p.cell)), Field
 const labelSeparator = "\x00"
 
 // SplitSeries returns the metric and the label values of an element of Day.Series.
-func SplitSeries(series string) (metric string, labels []string) {
+func SplitSeries(series string) (name string, labels []string) {
 	parts := strings.Split(series, labelSeparator)
 	return parts[0], parts[1:]
+}
+
+// seriesOf reports for each element of d.Series whether it belongs to one of the metrics.
+func (d *Day) seriesOf(metrics []*metric.Def) []bool {
+	belongs := make([]bool, len(d.Series))
+	for i, series := range d.Series {
+		name, _, _ := strings.Cut(series, labelSeparator)
+		belongs[i] = slices.ContainsFunc(metrics, func(def *metric.Def) bool { return def.Name == name })
+	}
+	return belongs
 }
 
 // Group holds the labels of visits or of badly rated chats. The chats have only a bot and a channel.

@@ -7,7 +7,8 @@
 //
 //   - Every checkpoint includes the open day and the finished days that are not on disk yet.
 //   - A finished day is written to disk only after such a checkpoint, so a restart never records that day again.
-//   - A file on disk is never replaced, because a recount from an older state knows less than the original count did.
+//   - If a time is counted again, such as after a restore, [Merge] keeps one count of it. A stored count gives way only to
+//     a count that covers the same time and has at least as many messages.
 //
 // The same messages always produce the same files. The package reads no clock and does no I/O; package storage stores the
 // files, and package report reads them.

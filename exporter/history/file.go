@@ -70,13 +70,17 @@ func offsetAt(end int64, zone *time.Location) int {
 // days were counted twice, such as after the restore of an older backup. Among equal files, the first is kept.
 func Select(files []File) (selected []File) {
 	files = slices.Clone(files)
-	slices.SortStableFunc(files, func(a, b File) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.To, a.To)) })
+	sortByTime(files)
 	for _, f := range files {
 		if len(selected) == 0 || f.To > selected[len(selected)-1].To {
 			selected = append(selected, f)
 		}
 	}
 	return selected
+}
+
+func sortByTime(files []File) {
+	slices.SortStableFunc(files, func(a, b File) int { return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(b.To, a.To)) })
 }
 
 // Covers reports whether the files leave no gap in r.

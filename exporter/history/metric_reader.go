@@ -14,6 +14,14 @@ import (
 // the case for the rolling counts of users.
 func IsLevel(def *metric.Def) bool { return collectors.Series{Metric: def}.Windowed() }
 
+// levelMetrics returns the metrics for which IsLevel is true.
+var levelMetrics = sync.OnceValue(func() (list []*metric.Def) {
+	for _, m := range collectors.Catalog() {
+		list = append(list, m.Defs...)
+	}
+	return slices.DeleteFunc(list, func(def *metric.Def) bool { return !IsLevel(def) })
+})
+
 // reportedSeries returns the series that the KPIs of reports read.
 var reportedSeries = sync.OnceValue(func() (list []collectors.Series) {
 	for _, m := range collectors.Catalog() {
@@ -100,16 +108,8 @@ func (r *metricReader) startDay(day *Day) {
 }
 
 // cancelLevels sets the levels in the day back to 0.
-func (r *metricReader) cancelLevels(day *Day, step Step) {
-	isLevel := make([]bool, len(day.Series))
-	for _, f := range r.families {
-		if f.isLevel {
-			prefix := f.Def().Name + labelSeparator
-			for i, name := range day.Series {
-				isLevel[i] = isLevel[i] || strings.HasPrefix(name, prefix)
-			}
-		}
-	}
+func cancelLevels(day *Day, step Step) {
+	isLevel := day.seriesOf(levelMetrics())
 	levels := make([]followedSeries, len(day.Series))
 	for _, p := range day.Changes {
 		if series, field := p.Series(); isLevel[series] {

@@ -54,7 +54,7 @@ func (r *Recorder) follow(set *collectors.Set, zone *time.Location) {
 	set.OnLost(r.Interrupt)
 	if r.day != nil {
 		r.metrics = newMetricReader(set, r.day)
-		r.metrics.cancelLevels(r.day, r.step)
+		cancelLevels(r.day, r.step)
 	}
 }
 
