@@ -81,7 +81,7 @@ type Store interface {
 	// Save writes a checkpoint atomically. After a crash, Load returns either the new checkpoint or
 	// the previous checkpoint.
 	Save(*Checkpoint) error
-	// SaveDay durably writes a finished day of the report history, unless the store already has that time.
+	// SaveDay durably adds a finished day to the report history, as [history.Merge] describes.
 	SaveDay(history.File) error
 	// Watermark returns the stream position of the last scrape, or a zero position if there was no
 	// scrape. The position's Time and Hash fields are not stored. After a power failure, the

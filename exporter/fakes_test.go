@@ -230,8 +230,8 @@ func (s *memoryStore) Save(cp *Checkpoint) error {
 func (s *memoryStore) SaveDay(day history.File) error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.dayErr == nil && !history.Covers(s.days, day.Range) {
-		s.days = append(s.days, day)
+	if s.dayErr == nil {
+		s.days = history.Join(s.days, []history.File{day})
 	}
 	return s.dayErr
 }

@@ -67,6 +67,17 @@ func TestHistorySurvivesFailuresOfTheStore(t *testing.T) {
 	}
 }
 
+func TestARestoredExporterRepairsTheDaysOfAnEmptyExporter(t *testing.T) {
+	t.Parallel()
+	messages := messagesOfDays()
+	steady, empty, restored := &memoryStore{}, &memoryStore{}, &memoryStore{}
+	want := historyAfter(t, messages, steady, steady.storedDays)
+	historyAfter(t, messages[:100], restored, restored.storedDays)
+	historyAfter(t, messages[50:], empty, empty.storedDays)
+	restored.days = history.Join(empty.days, restored.days)
+	require.Equal(t, want, historyAfter(t, messages, restored, restored.storedDays))
+}
+
 func TestEraseAndRekeyKeepTheOpenDay(t *testing.T) {
 	t.Parallel()
 	cfg := testConfig()

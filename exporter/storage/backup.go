@@ -13,6 +13,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 // BackupInfo describes the checkpoint that Backup has archived.
@@ -76,26 +77,48 @@ func backup(dir, file string, to io.Writer, rejected func(error)) (BackupInfo, e
 			return BackupInfo{}, fmt.Errorf("failed to write backup: %w", err)
 		}
 	}
-	days, err := ListHistory(dir) // after opening the checkpoint, because a day leaves the checkpoints only after it has been stored
+	// The history is read after opening the checkpoint, because a day leaves the checkpoints only after it has been stored.
+	err = eachIntactDay(dir, rejected, func(l history.Label, data []byte) error {
+		if err := add(path.Join(historyName, l.Name()), int64(len(data)), bytes.NewReader(data)); err != nil {
+			return fmt.Errorf("failed to write backup: %w", err)
+		}
+		return nil
+	})
 	if err != nil {
 		return BackupInfo{}, err
-	}
-	for _, day := range days {
-		data, err := readIntact(day)
-		switch {
-		case notExist(err): // the day has just expired
-			continue
-		case err != nil:
-			rejected(fmt.Errorf("%w: %s: %w", ErrSkippedDay, HistoryPath(dir, day.Label), err))
-			continue
-		}
-		err = add(path.Join(historyName, day.Name()), int64(len(data)), bytes.NewReader(data))
-		if err != nil {
-			return BackupInfo{}, fmt.Errorf("failed to write backup: %w", err)
-		}
 	}
 	if err := errors.Join(add(filepath.Base(file), size, io.NewSectionReader(f, 0, size)), archive.Close()); err != nil {
 		return BackupInfo{}, fmt.Errorf("failed to write backup: %w", err)
 	}
 	return info, nil
+}
+
+// eachIntactDay calls visit for each intact history file in dir. If a file disappears, it lists the directory again,
+// because a running exporter may have replaced that file with others.
+func eachIntactDay(dir string, rejected func(error), visit func(history.Label, []byte) error) error {
+	seen := map[history.Label]bool{}
+	for changed := true; changed; {
+		changed = false
+		days, err := ListHistory(dir)
+		if err != nil {
+			return err
+		}
+		for _, day := range days {
+			if seen[day.Label] {
+				continue
+			}
+			seen[day.Label] = true
+			switch data, err := readIntact(day); {
+			case notExist(err):
+				changed = true
+			case err != nil:
+				rejected(fmt.Errorf("%w: %s: %w", ErrSkippedDay, HistoryPath(dir, day.Label), err))
+			default:
+				if err := visit(day.Label, data); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
 }

@@ -6,6 +6,8 @@ import (
 	"hash/crc32"
 	"io"
 	"slices"
+
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 var (
@@ -55,6 +57,18 @@ func Parts(b []byte) (header, data, table []byte) {
 }
 
 func Unpack(from io.Reader) (checkpoint []byte, key *[16]byte, err error) {
-	backup, err := unpack(from)
-	return backup.checkpoint, backup.key, err
+	backup := backupReader{
+		onCheckpoint: func(r io.Reader) (err error) {
+			checkpoint, err = io.ReadAll(r)
+			return err
+		},
+		onDay: func(history.Label, []byte) error { return nil },
+	}
+	err = backup.read(from)
+	return checkpoint, backup.key, err
+}
+
+func ListHistoryOn(fsys FS, dir string) ([]history.File, error) {
+	files, _, err := listHistory(fsys, dir)
+	return files, err
 }

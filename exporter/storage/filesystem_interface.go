@@ -61,18 +61,7 @@ type InPlaceFile interface {
 func writeAtomically(fsys FS, dir, path string, fill func(io.Writer) error) (leftover []string, err error) {
 	temp := path + tempSuffix
 	discard := []string{temp}
-	f, err := fsys.Create(temp)
-	if err != nil {
-		return remove(fsys, discard), err
-	}
-	err = fill(f)
-	if err == nil {
-		err = f.Sync()
-	}
-	closeErr := f.Close()
-	if err == nil {
-		err = closeErr
-	}
+	err = writeAndSync(fsys, temp, fill)
 	if err == nil {
 		discard = append(discard, path) // a rename that reports failure may have taken effect
 		err = fsys.Rename(temp, path)
@@ -84,6 +73,23 @@ func writeAtomically(fsys FS, dir, path string, fill func(io.Writer) error) (lef
 		return nil, nil
 	}
 	return remove(fsys, discard), err
+}
+
+// writeAndSync creates a file with the content that fill writes, and makes that content durable.
+func writeAndSync(fsys FS, path string, fill func(io.Writer) error) error {
+	f, err := fsys.Create(path)
+	if err != nil {
+		return err
+	}
+	err = fill(f)
+	if err == nil {
+		err = f.Sync()
+	}
+	closeErr := f.Close()
+	if err == nil {
+		err = closeErr
+	}
+	return err
 }
 
 // remove deletes files and returns the paths that it could not delete.

@@ -44,15 +44,19 @@ func listHistory(fsys FS, dir string) (files []history.File, leftovers []string,
 	for _, name := range names {
 		name, isTemporary := strings.CutSuffix(name, tempSuffix)
 		label, ok := history.ParseName(name)
-		switch path := HistoryPath(dir, label); {
+		switch {
 		case !ok:
 		case isTemporary:
-			leftovers = append(leftovers, path+tempSuffix)
+			leftovers = append(leftovers, HistoryPath(dir, label)+tempSuffix)
 		default:
-			files = append(files, history.File{Label: label, Read: func() ([]byte, error) { return readHistoryFile(fsys, path) }})
+			files = append(files, storedDay(fsys, dir, label))
 		}
 	}
 	return files, leftovers, nil
+}
+
+func storedDay(fsys FS, dir string, l history.Label) history.File {
+	return history.File{Label: l, Read: func() ([]byte, error) { return readHistoryFile(fsys, HistoryPath(dir, l)) }}
 }
 
 func readHistoryFile(fsys FS, path string) ([]byte, error) {
@@ -133,12 +137,11 @@ func LoadHistory(dir string) (*History, error) {
 	}
 	h.MissedUntil = missedUntil
 	stored, err := ListHistory(dir)
-	h.Files = slices.Concat(stored, unstored)
+	h.Files = history.Join(stored, unstored)
 	return h, err
 }
 
-// SaveDay stores a finished day of the report history, unless intact files already cover its time. It then removes the
-// days that have expired.
+// SaveDay merges a finished day into the report history. It then removes the days that have expired.
 func (s *Store) SaveDay(day history.File) error {
 	s.historyLock.Lock()
 	defer s.historyLock.Unlock()
@@ -147,25 +150,53 @@ func (s *Store) SaveDay(day history.File) error {
 		return err
 	}
 	remove(s.cfg.FS, leftovers)
-	overlapping := slices.DeleteFunc(slices.Clone(files), func(f history.File) bool {
-		if !f.Overlaps(day.Range) {
-			return true
-		}
-		_, err := readIntact(f)
-		return err != nil
-	})
-	if history.Covers(overlapping, day.Range) {
-		return nil
-	}
-	if err := s.writeDay(day); err != nil {
+	files, err = s.mergeDays(files, []history.File{day}, history.PreferStored)
+	if err != nil {
 		return err
 	}
-	if left := remove(s.cfg.FS, s.expiredDays(append(files, day))); len(left) > 0 {
+	if left := remove(s.cfg.FS, s.expiredDays(files)); len(left) > 0 {
 		s.cfg.Warn(fmt.Errorf("cannot remove old history files (%d left), starting with %s", len(left), left[0]))
 	}
 	return nil
 }
 
+// mergeDays adds days to the stored files, and returns the files that are stored afterward.
+func (s *Store) mergeDays(stored, days []history.File, prefer history.Preference) ([]history.File, error) {
+	change := history.Merge(stored, days, prefer)
+	for _, day := range change.Write {
+		if err := s.writeDay(day); err != nil {
+			return nil, err
+		}
+	}
+	if err := s.commitDays(change.Remove); err != nil {
+		return nil, err
+	}
+	files := change.Apply(stored)
+	for i, f := range files { // frees the contents of the written files
+		files[i] = storedDay(s.cfg.FS, s.cfg.Dir, f.Label)
+	}
+	return files, nil
+}
+
+// commitDays makes the written files durable, and then durably removes the files that they replace.
+func (s *Store) commitDays(labels []history.Label) error {
+	if err := s.checkLock(); err != nil {
+		return err
+	}
+	dir := filepath.Join(s.cfg.Dir, historyName)
+	// The sync is needed even if nothing was written, because an earlier attempt may have failed just before it.
+	if err := s.cfg.FS.SyncDir(dir); err != nil || len(labels) == 0 {
+		return err
+	}
+	for _, l := range labels {
+		if err := s.cfg.FS.Remove(HistoryPath(s.cfg.Dir, l)); err != nil && !notExist(err) {
+			return err
+		}
+	}
+	return s.cfg.FS.SyncDir(dir)
+}
+
+// writeDay atomically creates or replaces a file, which is durable after commitDays.
 func (s *Store) writeDay(day history.File) error {
 	data, err := day.Read()
 	if err != nil {
@@ -178,10 +209,19 @@ func (s *Store) writeDay(day history.File) error {
 	if err := s.cfg.FS.MkdirAll(dir); err != nil {
 		return err
 	}
-	_, err = writeAtomically(s.cfg.FS, dir, HistoryPath(s.cfg.Dir, day.Label), func(w io.Writer) error {
+	// After a failure, writeAtomically would delete the file, which may be the only count of its time.
+	path := HistoryPath(s.cfg.Dir, day.Label)
+	temp := path + tempSuffix
+	err = writeAndSync(s.cfg.FS, temp, func(w io.Writer) error {
 		_, err := w.Write(data)
 		return err
 	})
+	if err == nil {
+		err = s.cfg.FS.Rename(temp, path)
+	}
+	if err != nil {
+		remove(s.cfg.FS, []string{temp})
+	}
 	return err
 }
 

@@ -1,7 +1,6 @@
 package storage
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -10,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 // Info describes a checkpoint file.
@@ -32,9 +32,9 @@ type SectionInfo struct {
 }
 
 // Inspect describes a checkpoint file, or the checkpoint in a backup archive. It does not lock the
-// directory, and it needs little memory unless the file is an archive. If the file is damaged,
-// Inspect returns whatever it could read, so Header and Sections may be empty. The damage is
-// returned as the error and also in Info.Err.
+// directory, and it needs little memory. If the file is damaged, Inspect returns whatever it could
+// read, so Header and Sections may be empty. The damage is returned as the error and also in
+// Info.Err.
 func Inspect(path string) (Info, error) {
 	info := Info{Path: path}
 	f, size, err := open(OS, path)
@@ -53,7 +53,18 @@ func (info *Info) read(f File) error {
 	if err != nil || strings.HasPrefix(magic, string(start)) {
 		return info.fill(f)
 	}
-	backup, err := fromArchive(io.NewSectionReader(f, 0, info.Size))
+	archive := io.NewSectionReader(f, 0, info.Size)
+	var checkpoint *io.SectionReader
+	backup := backupReader{
+		onCheckpoint: func(entry io.Reader) error {
+			offset, _ := archive.Seek(0, io.SeekCurrent) // the arguments are valid
+			size, err := io.Copy(io.Discard, entry)
+			checkpoint = io.NewSectionReader(f, offset, size)
+			return err
+		},
+		onDay: func(history.Label, []byte) error { return nil },
+	}
+	err = explainArchiveError(backup.readArchive(archive), string(start))
 	switch {
 	case errors.Is(err, errNoArchive):
 		return info.fill(f)
@@ -62,13 +73,9 @@ func (info *Info) read(f File) error {
 	case err != nil:
 		return damage(Truncated, "%w", err)
 	}
-	for _, day := range backup.days {
-		if _, err := readIntact(day); err != nil {
-			info.DamagedDays = append(info.DamagedDays, fmt.Errorf("%s: %w", day.Name(), err))
-		}
-	}
-	info.Size = int64(len(backup.checkpoint))
-	return info.fill(bytes.NewReader(backup.checkpoint))
+	info.DamagedDays = backup.damagedDays
+	info.Size = checkpoint.Size()
+	return info.fill(checkpoint)
 }
 
 func (info *Info) fill(f io.ReaderAt) error {

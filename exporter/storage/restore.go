@@ -1,13 +1,8 @@
 package storage
 
 import (
-	"archive/tar"
-	"bufio"
-	"errors"
 	"fmt"
 	"io"
-	"path"
-	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
@@ -16,18 +11,24 @@ import (
 // from it at the next start. It returns the path of the new file. The input is either a checkpoint
 // file or a backup archive. If the archive has a pseudonymization key or days of the report
 // history, they are installed too. Damaged days are passed to the skipped callback instead. The
-// directory must not be in use. The name argument identifies the input in error messages.
+// directory must not be in use, and does not change unless the input is complete and its checkpoint
+// is intact. The name argument identifies the input in error messages.
 func Restore(dir, name string, from io.Reader, skipped func(error)) (string, error) {
-	backup, err := unpack(from)
+	staged, err := newStagedBackup(dir)
 	if err != nil {
+		return "", fmt.Errorf("failed to restore checkpoint: %w", err)
+	}
+	defer staged.close()
+	backup := backupReader{onCheckpoint: staged.setCheckpoint, onDay: staged.addDay}
+	if err := backup.read(from); err != nil {
 		return "", fmt.Errorf("failed to restore %s: %w", name, err)
 	}
-	b := backup.checkpoint
-	key := backup.key
-	c, err := decode(b)
-	if err != nil {
+	info := Info{Size: staged.checkpoint.size}
+	if err := info.fill(staged.checkpoint.file); err != nil {
 		return "", fmt.Errorf("failed to restore checkpoint: %w", withPath(name, err))
 	}
+	c := &info.Header
+	key := backup.key
 	if key != nil && KeyID(*key) != c.KeyID {
 		return "", fmt.Errorf("failed to restore %s: the pseudonymization key in the backup does not match its checkpoint", name)
 	}
@@ -35,14 +36,17 @@ func Restore(dir, name string, from io.Reader, skipped func(error)) (string, err
 	if err != nil {
 		return "", fmt.Errorf("failed to restore checkpoint: %w", err)
 	}
+	for _, damage := range backup.damagedDays {
+		skipped(fmt.Errorf("%w: %w", ErrSkippedDay, damage))
+	}
 	created := ""
-	err = switchKey(dir, c.KeyID, key)
+	err = s.restoreDays(staged)
 	if err == nil {
-		err = s.restoreDays(backup.days, skipped)
+		err = switchKey(dir, c.KeyID, key)
 	}
 	if err == nil {
 		created, err = s.add(c.Seq, func(w io.Writer) error {
-			_, err := w.Write(b)
+			_, err := io.Copy(w, io.NewSectionReader(staged.checkpoint.file, 0, info.Size))
 			return err
 		})
 	}
@@ -55,119 +59,50 @@ func Restore(dir, name string, from io.Reader, skipped func(error)) (string, err
 	return created, nil
 }
 
-// restoreDays writes the days of a backup. It keeps the days that the backup lacks.
-func (s *Store) restoreDays(days []history.File, skipped func(error)) error {
-	_, leftovers, err := listHistory(s.cfg.FS, s.cfg.Dir)
+// restoreDays merges the days of a backup into the history. It starts with the newest day, so that the staged copy
+// shrinks as the history grows.
+func (s *Store) restoreDays(staged *stagedBackup) error {
+	stored, leftovers, err := listHistory(s.cfg.FS, s.cfg.Dir)
 	if err != nil {
 		return err
 	}
 	remove(s.cfg.FS, leftovers)
-	for _, day := range days {
-		if _, err := readIntact(day); err != nil {
-			skipped(fmt.Errorf("%w: %s: %w", ErrSkippedDay, day.Name(), err))
-			continue
+	for days := history.Select(staged.days); len(days) > 0; {
+		first := len(days) - 1
+		for first > 0 && shareAStep(days[first-1], days[first]) { // only together can they replace that step
+			first--
 		}
-		if err := s.writeDay(day); err != nil {
+		run, err := loadDays(days[first:])
+		if err != nil {
+			return err
+		}
+		stored, err = s.mergeDays(stored, run, history.PreferAdded)
+		if err != nil {
+			return err
+		}
+		days = days[:first]
+		if err := staged.keepOnly(days); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// backupContents holds the files of a backup.
-type backupContents struct {
-	checkpoint []byte    // the newest checkpoint
-	key        *[16]byte // nil if the backup has no key
-	days       []history.File
+func shareAStep(earlier, later history.File) bool {
+	return earlier.To == later.From && later.From%int64(history.Resolution) != 0
 }
 
-// unpack reads either a checkpoint file or a tar archive of a storage directory.
-func unpack(from io.Reader) (backup backupContents, err error) {
-	in := bufio.NewReader(from)
-	if start, _ := in.Peek(len(magic)); string(start) == magic {
-		backup.checkpoint, err = io.ReadAll(in)
-		return backup, err
-	}
-	return fromArchive(in)
-}
-
-var errNoArchive = errors.New("expected a checkpoint file or a backup archive; if the file is compressed, decompress it first")
-
-var errIncomplete = errors.New("the file is incomplete or is not a backup; copy the backup again, or use another backup")
-
-// ErrCompressed means that a backup was compressed after it was written.
-var ErrCompressed = errors.New("the file is compressed; decompress it first")
-
-// compressionFormats lists the first bytes of common compressed files, and the program that decompresses each.
-var compressionFormats = []struct{ magic, program string }{
-	{"\x1f\x8b", "gunzip"}, {"\x28\xb5\x2f\xfd", "unzstd"}, {"\xfd7zXZ", "unxz"}, {"BZh", "bunzip2"}, {"PK\x03\x04", "unzip"},
-}
-
-// fromArchive is like readArchive, but explains the errors for compressed and truncated files.
-func fromArchive(from io.Reader) (backup backupContents, err error) {
-	in := bufio.NewReader(from)
-	peeked, _ := in.Peek(len(magic))
-	start := string(peeked)
-	backup, err = readArchive(in)
-	if err == nil {
-		return backup, nil
-	}
-	for _, format := range compressionFormats {
-		if strings.HasPrefix(start, format.magic) {
-			return backupContents{}, fmt.Errorf("%w, for example with %s", ErrCompressed, format.program)
-		}
-	}
-	if errors.Is(err, io.ErrUnexpectedEOF) {
-		err = errIncomplete
-	}
-	return backupContents{}, err
-}
-
-// readArchive returns the contents of a tar archive.
-func readArchive(in io.Reader) (backup backupContents, err error) {
-	newest := ""
-	for archive := tar.NewReader(in); ; {
-		header, err := archive.Next()
-		switch {
-		case errors.Is(err, io.EOF) && newest == "":
-			return backupContents{}, errors.New("the archive contains no checkpoint, or is truncated")
-		case errors.Is(err, io.EOF):
-			return backup, nil
-		case errors.Is(err, tar.ErrHeader):
-			return backupContents{}, errNoArchive
-		case err != nil:
-			return backupContents{}, err
-		}
-		name := path.Base(header.Name)
-		_, isCheckpoint := parseName(name)
-		label, isDay := history.ParseName(name)
-		switch {
-		case isCheckpoint && name > newest:
-			newest = name
-			backup.checkpoint, err = readEntry(header, archive)
-		case isDay:
-			var data []byte
-			data, err = readEntry(header, archive)
-			backup.days = append(backup.days, history.InMemory(label, data))
-		case name == keyName:
-			backup.key = new([16]byte)
-			*backup.key, _, err = readKey(header.Name, archive)
+// loadDays reads staged days into memory.
+func loadDays(days []history.File) (loaded []history.File, err error) {
+	for _, day := range days {
+		data, err := readIntact(day)
+		if notExist(err) { // the day was already stored, and has just been merged with a day that overlaps it
+			continue
 		}
 		if err != nil {
-			return backupContents{}, err
+			return nil, err
 		}
+		loaded = append(loaded, history.InMemory(day.Label, data))
 	}
-}
-
-func readEntry(header *tar.Header, archive io.Reader) ([]byte, error) {
-	if isSparse(header) {
-		return nil, fmt.Errorf("%s is a sparse file, which is not supported; create the archive without --sparse", header.Name)
-	}
-	return io.ReadAll(archive)
-}
-
-// isSparse reports whether h describes a sparse file, which can be much larger than the archive
-// that contains it.
-func isSparse(h *tar.Header) bool {
-	return h.Typeflag == tar.TypeGNUSparse || h.PAXRecords["GNU.sparse.major"] != "" || h.PAXRecords["GNU.sparse.map"] != ""
+	return loaded, nil
 }

@@ -108,13 +108,14 @@ func waitForEngineAndFill(ctx context.Context, current func() exporter.Status, f
 // source returns the history up to now.
 func (h *historyReports) source() (*report.History, error) {
 	// The engine is asked first, because a day leaves the engine only after it has been stored.
-	unstored, status := h.engine.UnstoredHistory(time.Now())
+	now := time.Now()
+	unstored, status := h.engine.UnstoredHistory(now)
 	stored, err := storage.ListHistory(h.dir)
 	if err != nil {
 		return nil, err
 	}
 	source := &report.History{
-		Files: append(stored, unstored...), Settings: h.engine.ConfiguredSettings().KPIs.Session,
+		Files: history.JoinUntil(stored, unstored, now), Settings: h.engine.ConfiguredSettings().KPIs.Session,
 		Live: status.Phase == exporter.PhaseLive, MissedUntil: h.engine.HistoryMissedUntil(),
 	}
 	source.OnDamage = func(l history.Label, err error) {
