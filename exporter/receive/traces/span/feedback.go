@@ -27,40 +27,43 @@ func (e *Evaluation) Rating() (thumbs event.Rating, score, scale int) {
 	return event.Positive, 0, 0
 }
 
-// ratingOfLabel interprets the label of a rating that has no usable score.
+// ratingOfLabel interprets the label of a rating that has no usable score. One word decides in either
+// direction, because counting only one of an application's two labels would distort the rate.
 func ratingOfLabel(label string) event.Rating {
+	label = capitalizedWord.ReplaceAllString(label, " $0") // separates it from an acronym, as in UIThumbsUp
+	words := strings.ToLower(strings.Join(labelWord.FindAllString(label, -1), " "))
 	switch {
-	case negativeLabel.MatchString(label):
+	case criticism.MatchString(words):
 		return event.Negative
-	case isPraise(label):
+	case praise.MatchString(words) && !reservation.MatchString(words):
 		return event.Positive
 	}
 	return event.Unrated
 }
 
 var (
-	negativeLabel = regexp.MustCompile(`(?i)down($|[^a-z])|(^|[^a-z])(fail|negative|bad|false|dislike|not?($|[^a-z])|unhelpful)|👎`)
+	capitalizedWord = regexp.MustCompile(`\p{Lu}\p{Ll}`)
 	// labelWord matches a word of a label in any common spelling, such as THUMBS_UP or thumbsUp. The symbols are words too.
-	labelWord = regexp.MustCompile(`\p{Lu}?\p{Ll}+|\p{Lu}+|[\pL\pN]+|[👍?]`)
+	labelWord = regexp.MustCompile(`\p{Lu}?\p{Ll}+|\p{Lu}+|\p{Lo}+|\pN+|[👍👎?]`)
 
-	praiseWord = regexp.MustCompile(`^(👍|(thumbs?|vote)?up|upvoted?|pass(ed|es|ing)?|positive|good|true|like[ds]?|helpful|yes)$`)
-	// fillerWord matches the words that cannot turn praise into anything else.
-	fillerWord = regexp.MustCompile(`^(thumbs?|voted?|rating|rated|feedback|user|answer|response|reply|result|job|bot|` +
-		`very|really|extremely|super|so|most|quite|strongly|i|it|this|that|the|a|is|was|looks|thanks?|you)$`)
+	criticism = anyPhrase(`👎|\S*down|downvoted?|(fail|negative|bad|false|dis ?like|un ?helpful)\S*|not?`)
+	praise    = anyPhrase(
+		`👍|upvoted?|pass(ed|es|ing)?|positive\S*|good|true|like[ds]?|helpful|yes`,
+		// After other words, "up" is usually part of a verb, as in "gave up".
+		`^up|\S*(thumb|vote|rat(e|ing)|feedback|reaction|score|result|direction|type|arrow|icon|button|btn|click|press|`+
+			`user|bot|chat|message|answer|response|reply)(s|e?d)? ?up`,
+	)
+	// reservation matches the phrases that keep a word of praise from being a thumbs up.
+	reservation = anyPhrase(
+		`\S+n t|(did|do|does|is|was)nt|cannot|never|neither|nothing|non|un|nicht|pas|far from|^0`,
+		`hardly|barely|scarcely|less|least|almost|partly|partially|somewhat|maybe|(could|should) (be|have)|but|\?`,
+		`wrong|incorrect|useless|poor|terrible`,
+		`undo(ne)?|removed?|cancell?ed|retracted|withdrawn|cleared`,
+		`(looks?|sounds?|seems?|feels?|felt|would|d) like|pass(ed)? to|good bye`,
+	)
 )
 
-// isPraise reports whether a label consists of praise and nothing else. A single unknown word can
-// reverse its meaning, as in "gave up" or "hardly helpful".
-func isPraise(label string) bool {
-	praises := false
-	for _, word := range labelWord.FindAllString(label, -1) {
-		word = strings.ToLower(word)
-		switch {
-		case praiseWord.MatchString(word):
-			praises = true
-		case !fillerWord.MatchString(word):
-			return false
-		}
-	}
-	return praises
+// anyPhrase returns an expression that finds any of the patterns as whole words.
+func anyPhrase(patterns ...string) *regexp.Regexp {
+	return regexp.MustCompile(`(^| )(` + strings.Join(patterns, "|") + `)( |$)`)
 }

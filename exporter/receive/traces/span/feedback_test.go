@@ -53,10 +53,32 @@ func TestLabelsWithoutScoreBecomeThumbs(t *testing.T) {
 		"gave up": event.Unrated, "follow-up": event.Unrated, "setup": event.Unrated, "goodbye": event.Unrated, "password": event.Unrated,
 		"likely wrong": event.Unrated, "didn't like": event.Unrated, "wasn’t helpful": event.Unrated, "hardly helpful": event.Unrated,
 		"yes but slow": event.Unrated, "good?": event.Unrated, "0 likes": event.Unrated, "very": event.Unrated, "nicht good": event.Unrated,
+		"thumbs_up_removed": event.Unrated, "looks like spam": event.Unrated, "made it up": event.Unrated, "could be more helpful": event.Unrated,
 		"upset": event.Unrated, "notes": event.Unrated, "unlikely": event.Unrated,
 	} {
 		thumbs, score, _ := (&Evaluation{label: label}).Rating()
 		require.Equal(t, want, thumbs, label)
 		require.Zero(t, score, label)
+	}
+}
+
+func TestBothLabelsOfAPairCount(t *testing.T) {
+	for up, down := range map[string]string{
+		"thumbs_up_clicked":       "thumbs_down_clicked",
+		"onThumbsUpPressed":       "onThumbsDownPressed",
+		"FeedbackType.POSITIVE":   "FeedbackType.NEGATIVE",
+		"FEEDBACK_TYPE_THUMBS_UP": "FEEDBACK_TYPE_THUMBS_DOWN",
+		"message_liked":           "message_disliked",
+		"messageLiked":            "messageDisliked",
+		"Yes, it helped":          "No, it did not help",
+		"wasHelpful":              "wasNotHelpful",
+		"arrow-up":                "arrow-down",
+		"up_v2":                   "down_v2",
+		"UIThumbsUp":              "UIThumbsDown",
+		"upvote":                  "downvote",
+		"👍 Danke":                 "👎 Schade",
+	} {
+		require.Equal(t, event.Positive, ratingOfLabel(up), up)
+		require.Equal(t, event.Negative, ratingOfLabel(down), down)
 	}
 }
