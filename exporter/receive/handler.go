@@ -165,6 +165,7 @@ func New(nc *nats.Conn, c Config) (*Receiver, error) {
 	s.spans = spanlog.New(c.Chats, s.spanHost())
 	s.memory.StartedAt = time.Now()
 	s.memory.HadCallsBeforeStart = spanlog.NewSeenTraces(c.Chats, c.Events, s.memory.StartedAt).HasCalls
+	s.memory.HadCallsElsewhere = publisher.Peers().HadCalls
 	s.pricer.log = c.Log
 	s.pricer.maxSize = cmp.Or(c.Events.MaxSize, event.DefaultMaxSize)
 	if c.Prices != "" {

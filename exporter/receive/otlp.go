@@ -129,6 +129,7 @@ func (t *translation) translate(spans []*span.Span) (err error) {
 		}
 	}
 	t.outcome.Steps = t.Translate(spans, &t.memory, delivery)
+	t.announceCalls() // before the events, so that the other receivers know of the calls before the sender continues
 	oversized, err := t.publish(t.request, slices.Values(t.events))
 	t.events = nil
 	for range oversized {
@@ -141,6 +142,17 @@ func (t *translation) translate(spans []*span.Span) (err error) {
 	}
 	t.outcome = traces.Outcome{}
 	return err
+}
+
+// announceCalls tells the other receivers which bots have LLM calls among the translated spans.
+func (t *translation) announceCalls() {
+	var last string
+	for _, step := range t.outcome.Steps {
+		if step.IsCall() && step.Bot() != last {
+			last = step.Bot()
+			t.publisher.Peers().AnnounceCalls(last)
+		}
+	}
 }
 
 // storeSpans writes spans to the span stream, and rejects the spans that are too large for it.

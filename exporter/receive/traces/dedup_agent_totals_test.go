@@ -2,6 +2,7 @@ package traces
 
 import (
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -28,8 +29,46 @@ func (r *pipeline) countsTotal(t *testing.T, bot attrMap, run testSpan) bool {
 	return len(r.dataOf(t, "llm.called", "input_tokens")) > 0
 }
 
-func TestTotalOfAnInstrumentedAgentIsDroppedIfItsCallsWentElsewhere(t *testing.T) {
+// behindLoadBalancer returns the pipeline of one of several receivers.
+func behindLoadBalancer() *pipeline {
+	r := &pipeline{}
+	r.memory.HadCallsElsewhere = func(string, time.Duration) bool { return true }
+	return r
+}
+
+func TestSingleReceiverCountsTheTotalOfEveryRunWithoutCalls(t *testing.T) {
 	var r pipeline
+	call, instrumented := agentRunSpans("clerk", 2)
+	call.Attrs["gen_ai.agent.name"] = "clerk"
+	r.send(shop, call)
+	_, earlier := agentRunSpans("clerk", 1)
+	require.True(t, r.countsTotal(t, shop, earlier))
+	require.False(t, r.countsTotal(t, shop, instrumented))
+	_, later := agentRunSpans("clerk", 3)
+	require.True(t, r.countsTotal(t, shop, later))
+}
+
+func TestSingleReceiverDropsTheTotalOfARunWithDetachedCalls(t *testing.T) {
+	for name, c := range map[string]struct {
+		id    string
+		trace int
+	}{
+		"lost context":    {"sdk/2", 9},
+		"filtered parent": {"sdk/2<7", 1},
+	} {
+		t.Run(name, func(t *testing.T) {
+			var r pipeline
+			call, run := agentRunSpans("clerk", 1)
+			r.send(shop, testSpan{c.id, call.From, call.To, call.Attrs.With("gen_ai.agent.name", "clerk", "trace", c.trace)})
+			require.False(t, r.countsTotal(t, shop, run))
+			_, run = agentRunSpans("clerk", 2)
+			require.True(t, r.countsTotal(t, shop, run))
+		})
+	}
+}
+
+func TestTotalOfAnInstrumentedAgentIsDroppedIfItsCallsWentElsewhere(t *testing.T) {
+	r := behindLoadBalancer()
 	call, run := agentRunSpans("clerk", 1)
 	r.send(shop, call, run)
 
@@ -48,7 +87,7 @@ func TestTotalOfAnInstrumentedAgentIsDroppedIfItsCallsWentElsewhere(t *testing.T
 }
 
 func TestCallThatNamesItsAgentShowsThatTheAgentIsInstrumented(t *testing.T) {
-	var r pipeline
+	r := behindLoadBalancer()
 	call, _ := agentRunSpans("clerk", 1)
 	call.Attrs["gen_ai.agent.name"] = "clerk"
 	r.send(shop, call)
@@ -59,7 +98,7 @@ func TestCallThatNamesItsAgentShowsThatTheAgentIsInstrumented(t *testing.T) {
 }
 
 func TestTotalsCountAgainOnceAnAgentsCallsStayAway(t *testing.T) {
-	var r pipeline
+	r := behindLoadBalancer()
 	call, run := agentRunSpans("clerk", 1)
 	r.send(shop, call, run)
 	const maxRunsWithoutCalls = 30

@@ -28,6 +28,7 @@ type Publisher struct {
 	nc      *nats.Conn
 	js      api.JetStream
 	subject string
+	peers   *Peers
 
 	events, spans queue // separate, because an atomic batch must stay within one stream
 
@@ -56,8 +57,15 @@ func New(nc *nats.Conn, subject string, streamAPI jetstream.API, log *slog.Logge
 	if err := p.startPipeline(); err != nil {
 		return nil, err
 	}
+	p.peers, err = newPeers(nc, p.subject, time.Now)
+	if err != nil {
+		return nil, err
+	}
 	return p, nil
 }
+
+// Peers returns the other receivers that publish under the same subject prefix.
+func (p *Publisher) Peers() *Peers { return p.peers }
 
 // Subject returns the prefix of all event subjects.
 func (p *Publisher) Subject() string { return p.subject }

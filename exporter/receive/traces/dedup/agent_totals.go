@@ -55,7 +55,7 @@ func (f *forgottenCalls) wereInside(s *Step) bool {
 }
 
 const (
-	// maxInstrumentedAgents limits the size of an [instrumentedAgents].
+	// maxInstrumentedAgents limits the size of [instrumentedAgents] and [detachedCalls].
 	maxInstrumentedAgents = 10_000
 	// maxRunsWithoutCalls is after how many runs in a row without an LLM call span an agent is no longer taken to
 	// be instrumented. Behind a load balancer, some run would long have arrived together with one of its calls.
@@ -103,17 +103,58 @@ func (a *instrumentedAgents) explainsMissingCalls(run *Step) bool {
 	return true
 }
 
+// detachedCalls remembers when the latest LLM call started that names an agent and has arrived without a parent. Such
+// a call is never found inside its run if the trace context was lost, or if a filter drops a span between the two.
+type detachedCalls struct {
+	latest bounded.Map[callerKey, uint64]
+}
+
+// callerKey identifies an agent within a trace. The trace is 0 for calls that start their own traces.
+type callerKey struct{ bot, name, trace digest }
+
+func (c *detachedCalls) add(call *Step) {
+	key := callerKey{bot: digestOf(call.Bot()), name: digestOf(span.TruncateName(call.Text(span.AgentName)))}
+	if key.name == 0 {
+		return
+	}
+	if call.ParentID() != "" {
+		key.trace = digestOf(call.Trace())
+	}
+	c.latest.Put(key, max(call.Start(), c.latest.Peek(key)), maxInstrumentedAgents)
+}
+
+// mayBelongTo reports whether the run's agent has made a detached call since the run started.
+func (c *detachedCalls) mayBelongTo(run *Step) bool {
+	agent := run.agentKey()
+	for _, trace := range []digest{0, digestOf(run.Trace())} {
+		start, ok := c.latest.Get(callerKey{agent.bot, agent.name, trace})
+		if ok && start >= run.Start() {
+			return true
+		}
+	}
+	return false
+}
+
 // dropTotalsOfInstrumentedAgents keeps the token totals of runs from being counted if their calls are
 // probably counted elsewhere. The span stream needs no such guess, because it has the spans of all receivers.
 func (d *Deduplicator) dropTotalsOfInstrumentedAgents(steps []*Step) {
 	for _, s := range steps {
 		if s.IsChatCall() && s.parentStep == nil {
 			d.instrumented.addCaller(s)
+			d.detached.add(s)
 		}
 	}
 	for _, s := range steps {
 		if s.HasOwnCalls() && s.HasOwnEvent() {
-			s.called = d.instrumented.explainsMissingCalls(s)
+			s.called = d.mayHaveMissedCalls(s) && d.instrumented.explainsMissingCalls(s)
 		}
 	}
+}
+
+// mayHaveMissedCalls reports whether a run can have call spans although none was found inside it.
+func (d *Deduplicator) mayHaveMissedCalls(run *Step) bool {
+	if d.detached.mayBelongTo(run) {
+		return true
+	}
+	return d.HadCallsElsewhere != nil && d.HadCallsElsewhere(run.Bot(), run.Duration())
 }

@@ -17,11 +17,14 @@ type Deduplicator struct {
 	StartedAt time.Time // when the receiver started accepting requests
 	// HadCallsBeforeStart reports whether LLM calls of a trace were counted before StartedAt. It may be nil.
 	HadCallsBeforeStart func(trace string, ended time.Time) bool
+	// HadCallsElsewhere reports whether another receiver has received LLM calls of a bot within the given time. It may be nil.
+	HadCallsElsewhere func(bot string, within time.Duration) bool
 
 	mu                sync.Mutex
 	current, previous generation
 	forgotten         forgottenCalls
 	instrumented      instrumentedAgents
+	detached          detachedCalls
 	spare             []seenStep
 	segments          segmentMemory
 }
