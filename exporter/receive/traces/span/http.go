@@ -77,3 +77,8 @@ func (s *Step) IsRoutine() bool {
 
 // IsServer reports whether the span handles a request or a connection.
 func (s *Span) IsServer() bool { return s.spanKind == trace.Span_SPAN_KIND_SERVER }
+
+// IsOutgoingPost reports whether the span sends a POST request, as every LLM client does.
+func (s *Span) IsOutgoingPost() bool {
+	return s.spanKind == trace.Span_SPAN_KIND_CLIENT && s.httpMethod() == "POST"
+}

@@ -31,6 +31,9 @@ func (m *minimizer) minimize(s *Span) *Span {
 	if digest := s.NameDigest(); digest != 0 && s.attrs.get(nameDigestAttribute) == nil {
 		m.attrs = append(m.attrs, attribute{name: nameDigestAttribute, integer: int64(digest), kind: isInteger})
 	}
+	if s.GeneratesTitle() && s.attrs.get(titleAttribute) == nil {
+		m.attrs = append(m.attrs, attribute{name: titleAttribute, integer: 1, kind: isInteger})
+	}
 	m.span.attrs = m.attrs
 	for _, e := range s.events {
 		switch {

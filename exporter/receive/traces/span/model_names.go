@@ -1,6 +1,20 @@
 package span
 
-import "strings"
+import (
+	"strings"
+	"unicode"
+)
+
+// IsSmallModel reports whether the name is a provider's name for a smaller variant of its models.
+func IsSmallModel(name string) bool {
+	for word := range strings.FieldsFuncSeq(strings.ToLower(name), func(r rune) bool { return !unicode.IsLetter(r) }) {
+		switch word {
+		case "mini", "nano", "micro", "small", "lite", "flash", "haiku":
+			return true
+		}
+	}
+	return false
+}
 
 // withoutDate removes a suffix such as -2026-01-01 or @20260101 from a model name.
 func withoutDate(name string) string { return trimVersion(name, "-@", "########", "####-##-##") }

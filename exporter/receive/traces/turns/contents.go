@@ -21,6 +21,7 @@ type contents struct {
 	output      lastOutput
 
 	reply               *node  // the result of replySpan
+	mainCall            *node  // the result of findMainCall, or the span itself if it is an LLM call
 	firstCall, lastCall *node  // LLM calls that generate text; nil if there are none
 	start, end          uint64 // time range of the LLM calls and tool calls; end is 0 if there are none
 	history             int    // highest number of user messages in the input of a call
@@ -34,12 +35,21 @@ func (n *node) survey() {
 	in := &contents{}
 	n.contents = in
 	n.ownName = n.NameDigest()
+	n.background = n.IsBackground()
+	if n.hasWaitingParent() && n.parent.background {
+		n.background = true
+	}
 	slices.SortStableFunc(n.children, func(a, b *node) int { return cmp.Compare(a.waitingSince(), b.waitingSince()) })
 	for _, child := range n.children {
 		if !child.counted {
 			child.survey()
 			in.addNames(child)
 			in.addWork(child.contents)
+		}
+	}
+	in.mainCall = n.findMainCall()
+	for _, child := range n.children {
+		if !child.counted && child.affectsReply() {
 			in.output.add(child.contents.output)
 		}
 	}
@@ -65,6 +75,10 @@ func (n *node) survey() {
 			in.firstCall = n
 			in.lastCall = n
 		}
+		in.mainCall = in.lastCall
+	}
+	if in.mainCall != nil && n.GeneratesTitle() {
+		in.mainCall.forTitle = true
 	}
 	in.reply = n.replySpan()
 }

@@ -86,7 +86,7 @@ func (n *node) endingOfLastStep() ending {
 	}
 	// A later LLM call, tool call or agent run from another instrumentation may have succeeded.
 	recovered := slices.ContainsFunc(n.children, func(child *node) bool {
-		return child.Step != nil && child.IsActivity() && child.End() > last.End() && !child.failed()
+		return child.affectsReply() && child.IsActivity() && child.End() > last.End() && !child.failed()
 	})
 	if recovered {
 		return endsWell
@@ -97,7 +97,7 @@ func (n *node) endingOfLastStep() ending {
 // lastChild returns the waiting child that ended last among those that pass the test, or nil.
 func (n *node) lastChild(test func(child *node) bool) (last *node) {
 	for _, child := range n.children {
-		if child.Step == nil || child.IsEvaluation() || !test(child) {
+		if !child.affectsReply() || !test(child) {
 			continue
 		}
 		if last == nil || child.End() > last.End() {
@@ -155,7 +155,7 @@ func (n *node) replySpan() (found *node) {
 		return 2 // an agent run or one of its steps
 	}
 	for _, child := range n.children {
-		if child.Step == nil || child.IsEvaluation() {
+		if !child.affectsReply() {
 			continue
 		}
 		if !child.IsActivity() && child.chat.id == "" {

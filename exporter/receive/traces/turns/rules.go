@@ -21,7 +21,8 @@ import (
 //  4. Spans without a conversation ID, tool calls, embeddings and reranking calls, WebSocket
 //     connections, and requests that only happen to have an ID never start a turn
 //     ([node.canStartTurn], [node.hasIncidentalID]). Calls among them join the turn that requested
-//     them or that was running at the time ([Assembler.turnBeside]).
+//     them or that was running at the time ([Assembler.turnBeside]). Work that is marked with
+//     bot.chats=false neither starts nor answers a turn ([Assembler.turnOfBackground]).
 //  5. A span is part of an existing turn if it contains the turn, shares its HTTP request, or comes
 //     from another instrumentation that reports the same turn ([Assembler.sameTurn]).
 //  6. The next step of a tool loop, or the retry of a failed LLM call, continues the turn and
@@ -102,6 +103,9 @@ func (a *Assembler) turnOf(n *node, out *Completed) *Turn {
 		return a.turnBeside(n)
 	}
 	of := conversation{n.Bot(), n.chat.id}
+	if n.background {
+		return a.turnOfBackground(n, of)
+	}
 	t := a.addToExistingTurn(n, of, out)
 	if t == nil {
 		return a.startTurn(n, of, out)
@@ -109,6 +113,19 @@ func (a *Assembler) turnOf(n *node, out *Completed) *Turn {
 	n.request.remember(t)
 	n.trace.remember(t)
 	return t
+}
+
+// turnOfBackground returns the turn that background work accompanies, or nil. The turn's messages stay as they are.
+func (a *Assembler) turnOfBackground(n *node, of conversation) *Turn {
+	if t := a.sameTurn(n, of); t != nil {
+		return t
+	}
+	for _, t := range slices.Backward(a.recentTurns[of]) {
+		if t.start <= n.Start() {
+			return t
+		}
+	}
+	return nil
 }
 
 // addToExistingTurn adds the span n to a turn of its conversation. It returns that turn, or nil if
@@ -167,7 +184,7 @@ func (n *node) continuedTurn() *Turn {
 		followsAtOnce := known.start <= n.Start() && n.Start() < known.lastStepEnd+minUserPause
 		fitsConversation := n.chat.id == "" || n.chat.id == known.conversation.id
 		if isSibling && followsAtOnce && fitsConversation {
-			if n.End() >= known.lastStepEnd {
+			if n.End() >= known.lastStepEnd && !n.background {
 				known.lastStepEnd = n.End()
 				known.lastStepFailed = n.failed()
 			}

@@ -17,6 +17,8 @@ type Summary struct {
 	Conversation, User                   string // User is empty if the spans do not identify the user
 	ConversationAttribute, UserAttribute string
 	Asked, Answered                      bool
+	FailedWithoutCalls                   bool // the turn has an error, but neither an LLM call nor a failed tool that explains it
+	LostSpan                             bool // such a turn has made a request whose parent span is missing
 	Resumed                              bool // an earlier Summary has described the turn while it was still running
 	Duration                             time.Duration
 	HasCalls                             bool // the turn has an LLM call that generates text
@@ -47,12 +49,35 @@ func (a *Assembler) summarize(e *Exchange) {
 	s.Asked = e.Asked
 	s.Answered = e.Answered
 	s.Resumed = e.lateAnswer
-	s.Duration = time.Duration(span.Interval{Start: e.start, End: e.end}.Length())
+	s.Duration = time.Duration(span.Interval{Start: e.start, End: max(e.end, e.AnsweredAt)}.Length())
 	s.HasCalls = e.totals.hasCalls
 	s.HasOtherWork = e.totals.hasOtherWork
 	s.ExtraTools = e.totals.tools > e.totals.requests
 	s.ToolRequests = int(e.totals.requests)
 	s.UncountedRequests = e.totals.uncountedRequests(a.stateOf(s.Service).hasToolSpans)
+}
+
+// describeFailure looks for signs that a new turn has failed in an LLM call whose span was never sent.
+func (e *Exchange) describeFailure() {
+	if e.Answered || e.totals.hasCalls || e.reply.ending() != endsWithError {
+		return
+	}
+	hasFailed := func(s *Step) bool { return s.IsActivity() && !s.IsAgent() && !s.Succeeded() }
+	if e.reply.findSpan(hasFailed) != nil {
+		return
+	}
+	e.summary.FailedWithoutCalls = true
+	trace := e.reply.trace
+	if len(trace.turns) > 1 { // searching a long trace for each of its turns would take quadratic time
+		return
+	}
+	for _, entry := range trace.spans.entries {
+		n := entry.value
+		isOrphan := n.Step != nil && !n.counted && n.missing != nil
+		if isOrphan && n.IsOutgoingPost() && e.start <= n.Start() && n.Start() < e.end {
+			e.summary.LostSpan = true
+		}
+	}
 }
 
 // totals counts the work in a turn.

@@ -186,6 +186,9 @@ func (a *Assembler) finalize(e *Exchange) {
 		return
 	}
 	e.Answered = !e.decidingSpan().failed()
+	if !e.voice {
+		e.AnsweredAt = max(e.end, e.reply.replyEnd())
+	}
 	for _, root := range e.roots {
 		if named := root.findSpan(hasLanguage); named != nil {
 			e.Language = cmp.Or(e.Language, named.Text(span.Language))
@@ -196,6 +199,7 @@ func (a *Assembler) finalize(e *Exchange) {
 	}
 	if !e.lateAnswer {
 		e.describe()
+		e.describeFailure()
 	}
 	switch {
 	case e.voice:

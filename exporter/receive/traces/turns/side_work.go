@@ -1,0 +1,92 @@
+package turns
+
+import "github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+
+// This file tells the LLM call that writes the reply from side work, such as generating a title. A reply followed by a
+// failed title looks much like a routing call followed by a failed reply. In doubt, the later call is the reply, so
+// that an outage stays visible.
+
+const (
+	// minSentenceTokens is more than a classifier or a guardrail needs for its verdict.
+	minSentenceTokens = 10
+	// minParagraphTokens is more than a routing decision or a rewritten question needs.
+	minParagraphTokens = 50
+)
+
+// findMainCall returns the LLM call among the descendants that most likely writes the reply, or nil. It also marks
+// the children that are side work and have failed. The contents of the children must be set.
+func (n *node) findMainCall() (main *node) {
+	for _, child := range n.children {
+		if child.hasMainCall() && !child.isSideWorkOf(main) {
+			main = child.contents.mainCall
+		}
+	}
+	for _, child := range n.children {
+		if !child.hasMainCall() {
+			continue
+		}
+		succeeded := child.Succeeded() && child.contents.mainCall.Succeeded()
+		child.failedSideWork = !succeeded && child.isSideWorkOf(main)
+	}
+	return main
+}
+
+func (n *node) hasMainCall() bool { return !n.counted && !n.background && n.contents.mainCall != nil }
+
+// affectsReply reports whether a child span has a say in the outcome and the time of the reply.
+func (n *node) affectsReply() bool {
+	return n.Step != nil && !n.IsEvaluation() && !n.background && !n.failedSideWork
+}
+
+// isSideWorkOf reports whether a child span only accompanies the reply in the call "main", which may be nil.
+func (n *node) isSideWorkOf(main *node) bool {
+	call := n.contents.mainCall
+	switch {
+	case main == nil, main == call, main.forTitle, !main.Succeeded(), main.WantsTool():
+		return false
+	case n.contents.hasTools, n.contents.startsWithToolResult():
+		return false
+	case call.forTitle:
+		return true
+	case call.contents.streamed, !main.mayBeReply():
+		return false
+	}
+	seemsDelivered := main.contents.streamed || n.parent.HasStatusOK()
+	return seemsDelivered && call.isLesserCallThan(main)
+}
+
+// isLesserCallThan reports whether an LLM call has a smaller job than the call "main", judging by their models and inputs.
+func (n *node) isLesserCallThan(main *node) bool {
+	history := n.contents.history
+	if history > max(1, main.contents.history) {
+		return false
+	}
+	model := span.ModelOnly(span.ModelOf(n))
+	mainModel := span.ModelOnly(span.ModelOf(main))
+	if span.IsSmallModel(model) != span.IsSmallModel(mainModel) {
+		return span.IsSmallModel(model)
+	}
+	hasOtherModel := model != "" && model != mainModel
+	hasLessHistory := history > 0 && history < main.contents.history
+	if !hasOtherModel && !hasLessHistory {
+		return false
+	}
+	return main.textTokens() >= minParagraphTokens
+}
+
+// mayBeReply reports whether an LLM call can have written a complete reply.
+func (n *node) mayBeReply() bool {
+	tokens := n.textTokens()
+	isVerdict := tokens > 0 && tokens < minSentenceTokens
+	return n.Succeeded() && !n.WantsTool() && !n.forTitle && !isVerdict
+}
+
+// textTokens returns the output tokens of an LLM call without its reasoning tokens, or 0 if they are unknown.
+func (n *node) textTokens() float64 {
+	output, _ := n.Amount(span.OutputTokens)
+	reasoning, _ := n.Amount(span.Reasoning)
+	if reasoning >= output { // the library counts the two separately
+		return output
+	}
+	return output - reasoning
+}
