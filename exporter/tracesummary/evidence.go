@@ -21,6 +21,7 @@ const (
 	ConnectionTurn       Check = "connection_turn"
 	SeveralMessages      Check = "several_messages"
 	TurnWithoutCalls     Check = "turn_without_calls"
+	LostCall             Check = "lost_call"
 	UncountedTool        Check = "uncounted_tool"
 	AnswerWithoutMessage Check = "answer_without_message"
 	StrayHandover        Check = "stray_handover"

@@ -30,7 +30,8 @@ var (
 	turnsWithoutCalls = Warning{
 		Problem: "service has turns without LLM calls",
 		Remedy: "make the calls while the span of the turn is the current span. If the calls are missing from the totals, " +
-			callSpanRemedy + ". If the turns do other work instead, mark that work as a tool call",
+			callSpanRemedy + ". If the turns do other work instead, mark that work as a tool call. If the turns have failed, " +
+			"the instrumentation may drop failed calls, so LLM errors may be missing",
 	}
 	callsInOtherService = Warning{
 		Problem: "service passes its turns to another service, whose calls, tools and handovers are not counted for its chats",
@@ -60,12 +61,19 @@ func (r *Report) gapBetweenCallsAndTurns() (w Warning, ok bool) {
 		return r.explainTurnsWithoutCalls(), true
 	case r.evidence(NoCalls).alwaysFails(1):
 		return r.explainNoCalls(), true
-	case !inChats || !outside.hasLargeGap(minCallsOutsideTurns):
-		return Warning{}, false
-	case r.hasOnlyUnreadIDs():
-		return unreadConversation.with("attributes", r.Names.UnreadConversation...), true
+	case inChats && outside.hasLargeGap(minCallsOutsideTurns):
+		return r.explainCallsOutsideTurns(), true
+	case inChats && r.evidence(LostCall).Failing() && empty.Failures != 0: // one recent turn is enough, because failures are rare
+		return r.explainTurnsWithoutCalls(), true
 	}
-	return callsOutsideTurns.with("calls", outside.share()), true
+	return Warning{}, false
+}
+
+func (r *Report) explainCallsOutsideTurns() Warning {
+	if r.hasOnlyUnreadIDs() {
+		return unreadConversation.with("attributes", r.Names.UnreadConversation...)
+	}
+	return callsOutsideTurns.with("calls", r.Evidence[CallOutsideTurn].share())
 }
 
 // needsNoLLM reports whether the service seems to be a menu bot, because it has no LLM calls and almost always replies at once.

@@ -61,7 +61,7 @@ var (
 	}
 	noUser = Warning{
 		Problem: "service sends no user ID, so every chat is counted as a new user and there are no returning users",
-		Remedy:  "set user.id on the span that handles each user message, or on the server's request span",
+		Remedy:  "create a span around each turn, and set user.id and gen_ai.conversation.id on it",
 	}
 	unreadUser = Warning{
 		Problem: "service sends no known user attribute, but has another attribute that looks like a user ID",

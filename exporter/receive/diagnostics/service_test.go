@@ -83,7 +83,7 @@ func TestWarningWaitsForTheSpansThatCouldDisproveIt(t *testing.T) {
 		"second call":              {sends(shop, callNoTokens, callNoTokens), 4 * time.Second},
 		"whole turn without calls": {sends(shop, request("")), 12 * time.Second},
 		"agent without calls":      {sends(shop, withheld(parent("", agent()))), 12 * time.Second},
-		"part of a turn":           {sends(shop, withheld(parent("", testSpan{}))), time.Minute},
+		"part of a turn":           {sends(shop, withheld(parent("", outgoingPost))), time.Minute},
 		"first anonymous message":  {sends(shopChats, turn("c", "", call)), time.Minute},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -5,6 +5,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
@@ -18,16 +19,28 @@ const minFixTime = 15 * time.Second
 // minCallTime is shorter than any turn with an LLM call.
 const minCallTime = 50 * time.Millisecond
 
+const (
+	// minBurstGap is the pause that separates two bursts of spans.
+	minBurstGap = uint64(time.Second)
+	// maxBurstTime ends a burst in a service that is never idle.
+	maxBurstTime = uint64(time.Minute)
+	// maxStartupBursts is the number of bursts that a slow startup or a few restarts can explain.
+	maxStartupBursts = 4
+)
+
 // maxOpenRequests limits totals.openRequests.
 const maxOpenRequests = 64
 
 // totals holds the state of the comparisons, apart from their evidence.
 type totals struct {
-	active     bool // a span has produced an event
-	awaited    awaitedTraces
-	missedTurn bool          // a call outside any turn has looked like the work on a message
-	hasMarks   bool          // a call has been marked as background work
-	usualTurn  time.Duration // moving average of the turns with LLM calls and without tools
+	active      bool // a span has produced an event
+	awaited     awaitedTraces
+	missedTurn  bool          // a call outside any turn has looked like the work on a message
+	failedTurns int           // turns that have failed without LLM calls
+	hasMarks    bool          // a call has been marked as background work
+	usualTurn   time.Duration // moving average of the turns with LLM calls and without tools
+	bursts      int           // bursts of spans without any sign of a user
+	burst       span.Interval // the latest burst
 	// openRequests holds the hashes of the latest conversations whose last turn had an uncounted tool request.
 	openRequests bounded.Map[uint64, bool]
 }
@@ -81,8 +94,8 @@ func (s *service) passCall(arrival time.Time) {
 	s.compare(name, false, arrival)
 }
 
-// compareTurn records whether a turn has LLM calls. Once some turn has had calls, a turn without them counts only if it is too
-// slow for a canned reply, and no other work explains the time.
+// compareTurn records whether a turn has LLM calls. Once some turn has had calls, a turn without them counts only if it has
+// failed, or if it is too slow for a canned reply and no other work explains the time.
 func (s *service) compareTurn(t *turns.Summary, arrival time.Time) {
 	const name = tracesummary.TurnWithoutCalls
 	if t.Answered && t.Duration < minCallTime {
@@ -92,12 +105,24 @@ func (s *service) compareTurn(t *turns.Summary, arrival time.Time) {
 	isSlow := usual > 0 && t.Duration >= usual*3/4
 	switch {
 	case t.HasCalls:
-		if !s.hasPassed(name) { // the failures so far may have been canned replies
+		if !s.hasPassed(name) { // the answered turns so far may have been canned replies
 			s.restart(name, arrival)
+			for range s.totals.failedTurns {
+				s.record(name, true, arrival)
+			}
 		}
 		s.record(name, false, arrival)
 		if t.Answered && t.ToolRequests == 0 {
 			s.totals.usualTurn = movingAverage(usual, t.Duration)
+		}
+		if !t.Answered && s.checks[tracesummary.LostCall] != nil { // the instrumentation now reports failed calls
+			s.record(tracesummary.LostCall, false, arrival)
+		}
+	case t.LostSpan, t.FailedWithoutCalls && t.Duration >= minCallTime:
+		s.totals.failedTurns++
+		s.record(name, true, arrival)
+		if t.LostSpan {
+			s.record(tracesummary.LostCall, true, arrival)
 		}
 	case !t.Answered:
 	case !s.hasPassed(name), isSlow && t.Asked && !t.HasOtherWork:
@@ -117,6 +142,7 @@ func movingAverage(average, next time.Duration) time.Duration {
 func (s *service) observeLateCall(arrival time.Time) {
 	s.restart(tracesummary.TurnWithoutCalls, arrival)
 	s.record(tracesummary.TurnWithoutCalls, false, arrival)
+	s.record(tracesummary.LostCall, false, arrival)
 }
 
 // compareTools records whether the tools that the model has requested in a turn are counted.
@@ -148,6 +174,23 @@ func (s *service) observeActivity(step *traces.Step, arrival time.Time) {
 	if !s.hasPassed(tracesummary.NoCalls) {
 		s.restart(tracesummary.NoCalls, arrival)
 	}
+}
+
+// suggestsMessage reports whether a span that produces no event can be work on a user message, rather than a part of the
+// service's startup. Spans that show no sign of a user qualify only if they keep coming.
+func (s *service) suggestsMessage(step *traces.Step) bool {
+	conversation, _ := step.Conversation()
+	hasID := conversation != "" || len(s.Names.UnreadConversation) > 0
+	if hasID || step.HasRemoteParent() || step.IsOutgoingPost() {
+		return true
+	}
+	burst := &s.totals.burst
+	if step.Start() > min(burst.End+minBurstGap, burst.Start+maxBurstTime) {
+		s.totals.bursts++
+		*burst = step.Interval()
+	}
+	burst.End = max(burst.End, step.End())
+	return s.totals.bursts > maxStartupBursts
 }
 
 // expectCalls records a span that should have come with LLM calls. Any LLM call of the service or the trace passes the check.

@@ -14,7 +14,15 @@ var (
 	toolRequest = testSpan{attributes: call.attributes + " anthropic.message.stop_reason=tool_use"}
 	toolTurn    = turn("c", "u", toolRequest, tool("search"), call)
 	cannedTurn  = testSpan{attributes: goodTurn.attributes, quick: true}
+
+	outgoingPost = testSpan{attributes: "http.request.method=POST", kind: clientKind}
+	lostCall     = withheld(parent(chatCall, outgoingPost))
 )
+
+func failing(s testSpan) testSpan {
+	s.failed = true
+	return s
+}
 
 func request(attributes string, children ...testSpan) testSpan {
 	return testSpan{attributes: "http.request.method=POST " + attributes, kind: serverKind, children: children}
@@ -68,8 +76,13 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 		"retrieval before the request": {sends(shopChats, turn("c", "u", parent("gen_ai.operation.name=retrieval"), toolRequest, call)),
 			fmt.Sprintf(tools, "1 of 1"), fixedTools},
 
-		"no instrumentation":        {chatting(times(3, turn("c", "u"))), "no spans for LLM calls.*supports its version", fixedChats},
-		"one of two clients":        {chatting(times(3, goodTurn, turn("c", "u"))), `turns without LLM calls \(turns: 3 of 6\)`, fixedChats},
+		"no instrumentation": {chatting(times(3, turn("c", "u"))), "no spans for LLM calls.*supports its version", fixedChats},
+		"one of two clients": {chatting(times(3, goodTurn, turn("c", "u"))), `turns without LLM calls \(turns: 3 of 6\)`, fixedChats},
+		"failed turns":       {chatting(times(3, goodTurn, failing(turn("c", "u")))), `turns: 3 of 6.*LLM errors may be missing`, fixedChats},
+		"failed turns first": {chatting(times(3, failing(turn("c", "u"))), times(2, goodTurn)), `turns: 3 of 5`, fixedChats},
+		"span of a failed call never ends": {chatting(times(1, failing(turn("c", "u", lostCall))), times(7, goodTurn)), `turns: 1 of 8`,
+			sends(shopChats, failing(turn("c", "u", failing(call))))},
+		"only an HTTP client":       {sends(shop, outgoingPost), "no spans for LLM calls", sends(shop, call)},
 		"lost context":              {chatting(times(3, turn("c", "u"), agent(call))), "turns without LLM calls.*current span", fixedChats},
 		"turn ends before its call": {chatting(times(3, cannedTurn, call)), "turns without LLM calls.*current span", fixedChats},
 		"menu bot":                  {chatting(times(3, request("session.id=c"))), `session.id\).*set gen_ai.conversation.id`, fixedChats},
@@ -81,18 +94,22 @@ func TestLargeGapCausesOneWarningUntilItsAdviceIsFollowed(t *testing.T) {
 }
 
 func TestHarmlessGapsCauseNoWarning(t *testing.T) {
-	failedTurn := turn("c", "u", toolRequest)
-	failedTurn.failed = true
 	for name, run := range map[string]trial{
-		"a quarter outside":       chatting(times(4, goodTurn, goodTurn, goodTurn, request("", call))),
-		"title in the request":    chatting(times(4, request("", goodTurn, call))),
-		"marked background agent": chatting(times(4, parent("bot.chats=false", agent(call)), goodTurn)),
-		"jobs at startup":         sends(shopChats, parent("", call, call, call, goodTurn)),
-		"bot without an LLM":      chatting(times(4, cannedTurn)),
-		"canned replies":          chatting(times(4, goodTurn, cannedTurn, cannedTurn)),
-		"buttons that run tools":  chatting(times(4, goodTurn, turn("c", "u", tool("track")))),
-		"answers from embeddings": chatting(times(4, goodTurn, turn("c", "u", parent("gen_ai.operation.name=embeddings")))),
-		"agent inside a tool":     sends(shopChats, turn("c", "u", toolRequest, parent(tool("ask").attributes, toolRequest, tool("search"), call), call)),
+		"a quarter outside":               chatting(times(4, goodTurn, goodTurn, goodTurn, request("", call))),
+		"title in the request":            chatting(times(4, request("", goodTurn, call))),
+		"marked background agent":         chatting(times(4, parent("bot.chats=false", agent(call)), goodTurn)),
+		"jobs at startup":                 sends(shopChats, parent("", call, call, call, goodTurn)),
+		"spans at startup":                chatting(times(2, parent("", testSpan{}), parent("gen_ai.operation.name=create_agent"))),
+		"one failed turn":                 sends(shopChats, goodTurn, failing(turn("c", "u", outgoingPost))),
+		"canned replies before a failure": sends(shopChats, cannedTurn, failing(turn("c", "u")), cannedTurn, goodTurn),
+		"turns that fail at once":         chatting(times(4, goodTurn, failing(cannedTurn))),
+		"turns with failed tools":         chatting(times(4, goodTurn, failing(turn("c", "u", failing(tool("track")))))),
+		"stops before the call":           chatting(times(4, goodTurn, parent(goodTurn.attributes+" error.type=AbortError"))),
+		"bot without an LLM":              chatting(times(4, cannedTurn)),
+		"canned replies":                  chatting(times(4, goodTurn, cannedTurn, cannedTurn)),
+		"buttons that run tools":          chatting(times(4, goodTurn, turn("c", "u", tool("track")))),
+		"answers from embeddings":         chatting(times(4, goodTurn, turn("c", "u", parent("gen_ai.operation.name=embeddings")))),
+		"agent inside a tool":             sends(shopChats, turn("c", "u", toolRequest, parent(tool("ask").attributes, toolRequest, tool("search"), call), call)),
 		"tools here and calls in a gateway": func(s *simulation) {
 			s.send(shopChats, turn("c", "u", tool("search")))
 			twoServices("service.name=gateway", 0, call)(s)
@@ -103,7 +120,7 @@ func TestHarmlessGapsCauseNoWarning(t *testing.T) {
 		"structured answer":       sends(shopChats, toolTurn, turn("c", "u", namedRequest("final_result"))),
 		"final answer as a tool":  sends(shopChats, turn("c", "u", toolRequest, tool("final_answer"))),
 		"handoff to an AI agent":  sends(shopChats, turn("c", "u", toolRequest, agent(call))),
-		"failure before the tool": sends(shopChats, failedTurn),
+		"failure before the tool": sends(shopChats, failing(turn("c", "u", toolRequest))),
 		"tools without chats":     sends(shop, toolRequest, call),
 		"API in front of a worker": func(s *simulation) {
 			for range 5 {

@@ -180,7 +180,7 @@ func (t *Tracker) observeSteps(steps []*traces.Step, services *serviceCache, arr
 			addName(&s.Names.Instrumentations, step.Scope())
 		}
 		isAgentRun := step.IsAgent() && !step.IsCall() && step.Succeeded()
-		isUnexplained := !s.totals.active && !routine[t.hash(step.Trace())]
+		isUnexplained := !s.totals.active && !routine[t.hash(step.Trace())] && s.suggestsMessage(step)
 		if isAgentRun || isUnexplained {
 			s.expectCalls(step, t.hash(step.Trace()), arrival)
 		}
