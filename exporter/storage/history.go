@@ -7,6 +7,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -137,7 +138,7 @@ func LoadHistory(dir string) (*History, error) {
 	}
 	h.MissedUntil = missedUntil
 	stored, err := ListHistory(dir)
-	h.Files = history.Join(stored, unstored)
+	h.Files = history.JoinUntil(stored, unstored, time.Now())
 	return h, err
 }
 

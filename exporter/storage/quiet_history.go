@@ -38,6 +38,10 @@ func ExtendHistory(h *History, dir string, until time.Time) error {
 	if err != nil {
 		return err
 	}
-	h.Files = append(h.Files, recorder.Unstored(until.UnixNano())...) // readers prefer the longer file of a day
+	stored, err := ListHistory(dir)
+	if err != nil {
+		return err
+	}
+	h.Files = history.JoinUntil(stored, recorder.Unstored(until.UnixNano()), until)
 	return nil
 }
