@@ -12,6 +12,7 @@ const (
 	countedEvents = iota
 	rejectedEvents
 	clampedEvents
+	lostMessages
 )
 
 // maxClampedShare is the share of events with an implausible time above which a report warns. A few devices always have
@@ -24,6 +25,7 @@ func eventsQuery(period timetext.TimeRange) *Query {
 		countedEvents:  collectors.CountedEvents,
 		rejectedEvents: collectors.RejectedMessages,
 		clampedEvents:  collectors.Number("", "", collectors.All(collectors.EventsClamped)),
+		lostMessages:   collectors.LostMessages,
 	}}
 }
 
@@ -44,6 +46,16 @@ func (r *Report) rejectedEventsNote() string {
 	}
 	return fmt.Sprintf("Rejected events are missing from the report (%s in this period). The exporter's status page shows why they "+
 		"were rejected.", formatInteger(rejected))
+}
+
+// lostMessagesNote also covers the losses that are too brief to leave a gap in the history.
+func (r *Report) lostMessagesNote() string {
+	lost := r.eventCount(lostMessages)
+	if lost == 0 {
+		return ""
+	}
+	return fmt.Sprintf("Messages were removed from the stream before they were counted (%s in this period), so the totals can be too low.",
+		formatInteger(lost))
 }
 
 func (r *Report) clampedEventsNote() string {

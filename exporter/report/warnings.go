@@ -21,7 +21,7 @@ const (
 // collectWarnings returns Report.Warnings. The rows must have been added.
 func (r *Report) collectWarnings() []string {
 	list := []string{
-		r.lateStartNote(), r.earlyEndNote(), r.expiryNote(), r.holesNote(), r.stallNote(), r.forgottenUsersNote(),
+		r.lateStartNote(), r.earlyEndNote(), r.expiryNote(), r.holesNote(), r.lostMessagesNote(), r.stallNote(), r.forgottenUsersNote(),
 		r.otherZoneNote(), r.missingWindowNote(), r.roundingNote(), r.rejectedEventsNote(), r.clampedEventsNote(), r.partitionNote(),
 	}
 	return nonEmpty(append(list, r.result.Warnings...))

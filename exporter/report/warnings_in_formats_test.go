@@ -89,3 +89,16 @@ func TestReportWarnsIfManyEventsAreFromAnotherTime(t *testing.T) {
 		}
 	}
 }
+
+func TestReportWarnsAboutABriefLossOfMessages(t *testing.T) {
+	cfg := collectors.Defaults()
+	set := collectors.New(cfg)
+	recorder := history.NewRecorder(set, time.UTC)
+	set.AddLost(1000) // expired before the first start
+	sendDaily(set, "shop", 1, 10)
+	set.AddLost(7)
+	sendMessage(set, inJune(10).Add(time.Minute), "shop", "late")
+	assert.Empty(t, reportFromRecorder(t, recorder, cfg, "2026-06-01", "2026-06-09").Warnings)
+	assert.Equal(t, []string{"Messages were removed from the stream before they were counted (7 in this period), so the totals can be too low."},
+		reportFromRecorder(t, recorder, cfg, "2026-06-10", "2026-06-10").Warnings)
+}
