@@ -27,7 +27,6 @@ const minStrongLength = 32
 
 var (
 	letterOrDigit      = regexp.MustCompile(`[\pL\pN]`)
-	sectionHeader      = regexp.MustCompile(`^\[.*\]$`)
 	unexpandedVariable = regexp.MustCompile(`\$\{\{?\s*[A-Za-z_][\w.]*\s*([:?=+-][^}]*)?\}`)
 	// digitThenLetter helps to distinguish random tokens from names that people make up. Nearly
 	// every long random string has a digit followed by a letter, whereas a name such as
@@ -42,16 +41,11 @@ func isStrong(token []byte) bool {
 	return len(token) >= minStrongLength && !bytes.ContainsFunc(token, unusual) && digitThenLetter.Match(token)
 }
 
-// isHeading reports whether a line is a heading or an INI comment, such as "[shop]", "Staging:" or "; shop".
-func isHeading(line []byte) bool {
-	return sectionHeader.Match(line) || bytes.HasSuffix(line, []byte(":")) || bytes.HasPrefix(line, []byte(";"))
-}
-
 // parseTokens parses a tokens file. It evaluates each line independently, so adding a token never
 // revokes another token.
 func parseTokens(text []byte) *tokenList {
 	list := &tokenList{}
-	var weak, ignored []int
+	var weak, ambiguous, ignored []int
 	lineEnd := []byte("\n")
 	if !bytes.Contains(text, lineEnd) {
 		lineEnd = []byte("\r")
@@ -67,6 +61,9 @@ func parseTokens(text []byte) *tokenList {
 			if !isStrong(line) {
 				weak = append(weak, i+1)
 			}
+			if line[0] == ';' {
+				ambiguous = append(ambiguous, i+1)
+			}
 		}
 	}
 	if weak != nil {
@@ -74,9 +71,13 @@ func parseTokens(text []byte) *tokenList {
 			"guess. The whole line is used as the token, including any quotes or \"Bearer\" prefix. Replace it with the output of "+
 			"\"openssl rand -hex 32\". If the line is a label or a comment, start it with #")
 	}
+	if ambiguous != nil {
+		list.warnings = append(list.warnings, "token that starts with a semicolon on "+lineNumbers(ambiguous)+": the whole line is "+
+			"accepted as a token. To revoke the token, delete the line or start it with #")
+	}
 	if ignored != nil {
 		list.warnings = append(list.warnings, "ignored "+lineNumbers(ignored)+": a line is not a valid token if it has no letters or "+
-			"digits, ends in a colon, starts with a semicolon, is a [section] header, or contains an unexpanded ${VARIABLE}. "+
+			"digits, looks like a \"heading:\", a \"[section]\" or a \"; comment\", or contains an unexpanded ${VARIABLE}. "+
 			"Replace the line with a token, or start it with # to make it a comment")
 	}
 	if list.tokens == nil {

@@ -34,6 +34,10 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 		{"strong", http.StatusAccepted, "No warnings.", []string{
 			"0f1e2d3c4b5a69788796a5b4c3d2e1f0", "q+XbTzRk7mPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=", "3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59",
 			"110201543:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw", "k;3F9x!Lq0zT7vBn2Wd8<9aQz7Lm3X$v{1}",
+			strongToken + ":", "Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5:", "[Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5]",
+		}},
+		{"ambiguous", http.StatusAccepted, "Token file: token that starts with a semicolon on line 3: ", []string{
+			";Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5", ";Zp4wQ8mTc1Xe6Lb9Vy3Nd7Kf2Rh5Gs0u:",
 		}},
 		{"weak", http.StatusAccepted, "Token file: weak token on line 3: ", []string{
 			strongToken[1:], "shop-prod-bot", "XkQpLmZvRtYwBn", "k3F9x!Lq0zT7vBn2Wd8;", "<9aQz7Lm3Xv1Rt5Yb8Nc", "secret", "//shop", "--shop",
@@ -45,7 +49,13 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 		{"ignored", http.StatusUnauthorized, "Token file: ignored line 3: ", []string{
 			"---", "====================", "*****", "[shop]", "[" + strongToken + "]", "${BOT_TOKEN}", "shop-${BOT_TOKEN}", `"${BOT_TOKEN}"`,
 			"${BOT_TOKEN:-default}", "${env:BOT_TOKEN}", "${{ secrets.BOT_TOKEN }}",
-			"Production-Tokens:", "Tokens of the shop :", strongToken + ":", "; tokens of the shop", ";" + strongToken,
+			"Production-Tokens:", "Tokens of the shop :", "; tokens of the shop",
+			"Tokens-for-B2B-customers-in-production-2026:", "ProductionTokensForTheB2BShopAssistant2026:", "PRODUCTION_TOKENS_OF_THE_K8S_CLUSTER:",
+			"[k8s-prod-eu1a-b2b-shop-v2beta1-s3-2026q4]", "tenant-3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59:", ";************B2B-tokens************",
+			";rotated-2026-12-01T10:00:00Z-by-ops@example.com", ";https://wiki.example.com/k8s/tokens?page=2",
+			"ProductionB2BTokensForK8sClusterEu1a:", ";deployed-with-commit-3f9a1c7e-on-staging", "productiontokensforb2bshopassistant2026:",
+			";" + strongToken, ";;" + strongToken, ";old=" + strongToken, "; Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5",
+			";3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59", ";q+XbTzRk7mPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=",
 		}},
 		{"comment", http.StatusUnauthorized, "No warnings.", []string{"# shop", "#" + strongToken}},
 	} {
@@ -83,6 +93,30 @@ func TestRandomTokensAreStrong(t *testing.T) {
 			require.LessOrEqual(t, weak, c.maxWeak)
 		})
 	}
+}
+
+func TestGeneratedPasswordsAreNotTakenForHeadings(t *testing.T) {
+	const alphanumeric = "0123456789ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz"
+	random := rand.New(rand.NewPCG(1, 2))
+	for _, alphabet := range []string{alphanumeric, alphanumeric + "!#$%&()*+-./:;<=>?@[]^_{|}~"} {
+		for range 300 {
+			secret := make([]byte, 38)
+			for i := range secret {
+				secret[i] = alphabet[random.IntN(len(alphabet))]
+			}
+			for _, line := range []string{";" + string(secret), string(secret) + ":", "[" + string(secret) + "]"} {
+				require.Equal(t, !isStrong([]byte(line)), isHeading([]byte(line)), line)
+			}
+		}
+	}
+}
+
+func TestTokenThatIsCommentedOutNoLongerAuthenticates(t *testing.T) {
+	const revoked = "Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5"
+	path := filepath.Join(t.TempDir(), "tokens")
+	writeLines(t, path, strongToken, "#"+revoked, ";"+revoked, "; "+revoked)
+	r := newReceiver(t, Config{Tokens: path})
+	require.Equal(t, http.StatusUnauthorized, r.post("/", customEvent, "Authorization", "Bearer "+revoked).Code)
 }
 
 func TestFileWithoutTokensStartsTheReceiverButAuthenticatesNobody(t *testing.T) {
