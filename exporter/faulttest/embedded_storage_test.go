@@ -125,6 +125,18 @@ func TestEmbeddedStorageWarnsBeforeItRejectsEvents(t *testing.T) {
 	s.followRemedy(syscall.SIGTERM)
 }
 
+// The restart raises the storage limit, so the usage is below the threshold of the warning again.
+func TestSuggestedSizeLimitAppliesAfterTheFirstWarning(t *testing.T) {
+	testutil.Slow(t)
+	s := newSmallServer(t)
+	s.sendMegabytes(29)
+	page := s.awaitPage("running out of storage")
+	require.Zero(t, s.Stop(syscall.SIGTERM))
+	s.start(suggestedFlag.FindStringSubmatch(page)[1])
+	s.Find(regexp.MustCompile(`(changed the stream's size limit)`))
+	require.NotContains(t, s.Err.String(), "is not applied")
+}
+
 // After a kill, no event is in a checkpoint, so the limit must wait until all events are counted again.
 func TestSizeLimitWaitsForUnsavedEvents(t *testing.T) {
 	testutil.Slow(t)

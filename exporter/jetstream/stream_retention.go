@@ -59,6 +59,11 @@ func (r Retention) ChangeAdvice(maxAge time.Duration) string {
 // MaxBytes returns the stream's size limit, or 0 if there is no limit.
 func (r Retention) MaxBytes() int64 { return max(r.info.Config.MaxBytes, 0) }
 
+// Exceeds reports whether the stream is larger than a size limit, which would therefore delete messages. 0 means no limit.
+func (r Retention) Exceeds(maxBytes int64) bool {
+	return maxBytes > 0 && r.info.State.Bytes > uint64(maxBytes)
+}
+
 // ErrUnsavedMessages indicates that a lower limit could delete messages that the exporter still has
 // to count.
 var ErrUnsavedMessages = errors.New("the new limit could delete events that are not in a checkpoint yet")
@@ -91,7 +96,7 @@ func (r Retention) Set(ctx context.Context, maxAge time.Duration, saved stream.P
 // limit.
 func (r Retention) SetMaxBytes(ctx context.Context, maxBytes int64, saved stream.Position) error {
 	config := r.info.Config
-	if maxBytes > 0 && r.info.State.Bytes > uint64(maxBytes) {
+	if r.Exceeds(maxBytes) {
 		// Half of the limit is left as room for the messages that arrive until the exporter has caught up.
 		if err := r.checkUnsavedFit(ctx, saved, maxBytes/2); err != nil {
 			return err

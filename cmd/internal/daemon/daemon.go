@@ -212,7 +212,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	})
 	if broker != nil {
 		// The first attempt precedes the receiver, whose events would not be in the checkpoint.
-		limits := &limitChanger{nc: nc, source: d.source, broker: broker, log: log, pending: d.limits, lastErr: map[string]string{}}
+		limits := d.newLimitChanger(nc, broker)
 		saved := engine.Position()
 		limits.apply(ctx, saved)
 		background.Go(func() { limits.retry(ctx, engine, saved) })

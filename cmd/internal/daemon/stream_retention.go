@@ -11,6 +11,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/prometheus/common/model"
 
+	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -22,7 +23,7 @@ const (
 		"--nats.embedded, setting this flag also changes an existing stream, and a shorter time removes the older events from the stream."
 	maxBytesHelp = "Maximum size of a stream that this command creates, such as 10GB. When the stream is full, NATS discards the oldest " +
 		"messages. 0 means no limit. NATS accounts with max_bytes_required need a limit. With --nats.embedded, setting this flag also " +
-		"changes an existing stream."
+		"changes an existing stream, but a limit below the stream's current size applies only when the storage is nearly full."
 )
 
 // The time between attempts to change a limit grows, because each attempt may write a checkpoint.
@@ -35,6 +36,7 @@ const (
 type streamLimit struct {
 	name, flag string // for log messages
 	wanted     string
+	maxBytes   int64 // 0 unless the limit restricts the size
 
 	// current returns the stream's value of the limit, and whether it differs from the flag.
 	current func(jetstream.Retention) (value string, differs bool)
@@ -63,7 +65,7 @@ func maxBytesLimit(streamName string, maxBytes int64) streamLimit {
 		return formatSize(n)
 	}
 	return streamLimit{
-		name: "size limit", flag: "--nats.create-max-bytes", wanted: format(maxBytes),
+		name: "size limit", flag: "--nats.create-max-bytes", wanted: format(maxBytes), maxBytes: maxBytes,
 		current: func(r jetstream.Retention) (string, bool) { return format(r.MaxBytes()), r.MaxBytes() != maxBytes },
 		set: func(ctx context.Context, r jetstream.Retention, saved stream.Position) error {
 			return r.SetMaxBytes(ctx, maxBytes, saved)
@@ -93,15 +95,26 @@ func (d *daemon) warnAboutIgnoredLimits(ctx context.Context, nc *nats.Conn) {
 	}
 }
 
+// errStorageHasRoom postpones a size limit that would delete events. The flag may date from the creation of the stream, whose limit
+// someone has raised since then.
+var errStorageHasRoom = errors.New("the limit would delete stored events although the storage has room")
+
 // limitChanger applies the user's limits to an existing stream on the embedded server.
 type limitChanger struct {
 	nc      *nats.Conn
 	source  jetstream.Options
 	broker  *embedded.Server
+	usage   func() embedded.Usage
 	log     *slog.Logger
 	pending []streamLimit     // the limits that have not been applied yet
 	lastErr map[string]string // by flag, so that a repeated failure is logged only once
 	unsaved bool              // whether a pending limit waits for a newer checkpoint
+}
+
+func (d *daemon) newLimitChanger(nc *nats.Conn, broker *embedded.Server) *limitChanger {
+	return &limitChanger{
+		nc: nc, source: d.source, broker: broker, usage: broker.Usage, log: d.log.Logger, pending: d.limits, lastErr: map[string]string{},
+	}
 }
 
 // apply makes one attempt to apply the pending limits. The argument saved is the position of the
@@ -117,8 +130,13 @@ func (c *limitChanger) apply(ctx context.Context, saved stream.Position) {
 		}
 		c.pending = append(c.pending, l)
 		c.unsaved = c.unsaved || errors.Is(err, jetstream.ErrUnsavedMessages)
-		if c.lastErr[l.flag] != err.Error() {
-			c.lastErr[l.flag] = err.Error()
+		if c.lastErr[l.flag] == err.Error() {
+			continue
+		}
+		c.lastErr[l.flag] = err.Error()
+		if errors.Is(err, errStorageHasRoom) {
+			c.log.Warn(l.flag+" is not applied until the storage is nearly full", "stream", c.source.Stream, "to", l.wanted, "advice", err)
+		} else {
 			c.log.Warn("failed to change the stream's "+l.name+"; will retry", "stream", c.source.Stream, "to", l.wanted, "err", err)
 		}
 	}
@@ -136,10 +154,13 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 	if !differs {
 		return nil
 	}
+	if r.Exceeds(l.maxBytes) && c.usage().HighestRatio() <= self.StorageWarningRatio {
+		return fmt.Errorf("%w; %s", errStorageHasRoom, l.advice(r))
+	}
 	err = l.set(ctx, r, saved)
 	switch {
 	case errors.Is(err, jetstream.ErrLimitTooLarge):
-		return fmt.Errorf("%w; %s", err, storageRemedy(c.broker.Usage(), c.source.Stream))
+		return fmt.Errorf("%w; %s", err, storageRemedy(c.usage(), c.source.Stream))
 	case errors.Is(err, jetstream.ErrUnsavedMessages):
 		return err
 	case err != nil && c.broker.ReleaseReserve():

@@ -46,33 +46,49 @@ func TestLimitsOfAnExternalStreamOnlyCauseAdvice(t *testing.T) {
 	assert.Contains(t, failures[1], `WARN msg="failed to compare the stream's retention with --nats.create-max-age" err="failed to look up`)
 }
 
+const unsavedEvents = `err="the new limit could delete events that are not in a checkpoint yet"`
+
 func TestEmbeddedStreamLosesOldEventsOnlyAfterACheckpointHasThem(t *testing.T) {
-	const unsaved = `err="the new limit could delete events that are not in a checkpoint yet"`
-	for flag, want := range map[string][]string{
-		"--nats.create-max-age=3d": {
-			`WARN msg="failed to change the stream's retention; will retry" stream=EVENTS to=3d ` + unsaved,
-			`INFO msg="changed the stream's retention" stream=EVENTS from=60d to=3d`,
-		},
-		"--nats.create-max-bytes=1KB": {
-			`WARN msg="failed to change the stream's size limit; will retry" stream=EVENTS to=1KB ` + unsaved,
-			`INFO msg="changed the stream's size limit" stream=EVENTS from=unlimited to=1KB`,
-		},
-	} {
-		t.Run(flag, func(t *testing.T) {
-			d := parseEmbedded(t, t.TempDir(), flag, "--nats.stream=EVENTS", "--nats.subjects=a.events.>", "--nats.tick=0s")
-			d.onBroker = func(server *embedded.Server) error { return storeMessages(t.Context(), server, 9, 8, 7, 6, 5, 4, 1) }
-			address, _ := d.start(t)
-			d.logged.find(t, "changed the stream's")
-			assert.Equal(t, want, d.logged.lines(" to="))
-			assert.Equal(t, 7.0, proctest.Value(get(t, address+"/metrics"), "bot_events_total"))
-		})
+	d := parseEmbedded(t, t.TempDir(), "--nats.create-max-age=3d", "--nats.stream=EVENTS", "--nats.subjects=a.events.>", "--nats.tick=0s")
+	d.onBroker = func(server *embedded.Server) error { return storeMessages(t.Context(), server, 9, 8, 7, 6, 5, 4, 1) }
+	address, _ := d.start(t)
+	d.logged.find(t, "changed the stream's")
+	assert.Equal(t, []string{
+		`WARN msg="failed to change the stream's retention; will retry" stream=EVENTS to=3d ` + unsavedEvents,
+		`INFO msg="changed the stream's retention" stream=EVENTS from=60d to=3d`,
+	}, d.logged.lines(" to="))
+	assert.Equal(t, 7.0, proctest.Value(get(t, address+"/metrics"), "bot_events_total"))
+}
+
+func TestSizeLimitDeletesEventsOnlyWhenTheStorageIsNearlyFull(t *testing.T) {
+	s := startStream(t, 9, 8, 7, 6, 5, 4, 1)
+	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir(), "--nats.create-max-bytes=1KB")...)
+	c := d.newLimitChanger(s.nc, s.server)
+	for range 2 {
+		c.apply(t.Context(), stream.Position{})
 	}
+	require.EqualValues(t, 7, streamInfo(t, s.js, "EVENTS").State.Msgs)
+	require.False(t, c.unsaved, "waiting for the storage to fill up needs no checkpoints")
+
+	c.usage = func() embedded.Usage { return embedded.Usage{Used: 81, Limit: 100} }
+	engine, _ := d.newEngine(t)
+	d.runEngine(t, engine, s)
+	c.retry(t.Context(), engine, stream.Position{})
+	assert.EqualValues(t, 1<<10, streamInfo(t, s.js, "EVENTS").Config.MaxBytes)
+	assert.Equal(t, []string{
+		`WARN msg="--nats.create-max-bytes is not applied until the storage is nearly full" stream=EVENTS to=1KB advice="the limit would ` +
+			`delete stored events although the storage has room; stream EVENTS already exists and its size limit is unlimited; to change ` +
+			`that, run nats stream edit EVENTS --max-bytes=1024"`,
+		`WARN msg="failed to change the stream's size limit; will retry" stream=EVENTS to=1KB ` + unsavedEvents,
+		`INFO msg="changed the stream's size limit" stream=EVENTS from=unlimited to=1KB`,
+	}, d.logged.lines(" to="))
 }
 
 func TestOnlyFailedLimitsAreRetriedAndAFailureIsLoggedOnce(t *testing.T) {
 	s := startStream(t, 1)
 	d := parseDaemon(t, s.flags("--nats.create-max-bytes=1000PB", "--nats.create-max-age=90d")...)
-	c := &limitChanger{nc: s.nc, source: d.source, broker: s.server, log: d.log.Logger, lastErr: map[string]string{}, unsaved: true}
+	c := d.newLimitChanger(s.nc, s.server)
+	c.unsaved = true
 	apply := func(ctx context.Context, limits ...streamLimit) (pending int) {
 		c.pending = limits
 		c.apply(ctx, stream.Position{})
@@ -127,7 +143,7 @@ func TestEventsAreKeptWhileNoCheckpointCanBeWritten(t *testing.T) {
 	engine, err := exporter.New(d.cfg, store, d.log.Logger)
 	require.NoError(t, err)
 	d.runEngine(t, engine, s)
-	c := &limitChanger{nc: s.nc, source: d.source, broker: s.server, log: d.log.Logger, pending: d.limits, lastErr: map[string]string{}}
+	c := d.newLimitChanger(s.nc, s.server)
 	c.apply(t.Context(), stream.Position{})
 	before := store.failures.Load()
 	inBackground(t, func(ctx context.Context) error {

@@ -70,10 +70,19 @@ func (u Usage) Ratio() float64 {
 	}
 }
 
+// HighestRatio is like Ratio, but does not fall when a restart raises the storage limit of a disk that is filling up.
+func (u Usage) HighestRatio() float64 {
+	lowest := u
+	lowest.Limit = u.lowestLimit()
+	return min(max(u.Ratio(), lowest.Ratio()), 1)
+}
+
+// lowestLimit returns the lowest storage limit that a start on this disk can set. See diskSpace.limit.
+func (u Usage) lowestLimit() int64 { return min(u.Limit, (u.Used+u.free)/4*3) }
+
 // SuggestedMaxBytes returns a size limit for the named stream that leaves enough room for the other
 // streams, even after a restart. It returns 0 if the other streams are the problem.
 func (u Usage) SuggestedMaxBytes(name string) int64 {
-	limit := min(u.Limit, (u.Used+u.free)/4*3) // a restart can lower the limit to this value; see diskSpace.limit
 	others := max(u.Used-u.Streams[name], 0)
-	return max(limit-2*others, 0) / 4 * 3
+	return max(u.lowestLimit()-2*others, 0) / 4 * 3
 }

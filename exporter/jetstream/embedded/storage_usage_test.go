@@ -51,6 +51,15 @@ func TestRatioLeavesOutStreamsThatCannotFillTheStorage(t *testing.T) {
 	}
 }
 
+func TestRestartDoesNotLowerTheHighestRatio(t *testing.T) {
+	t.Parallel()
+	u := Usage{Used: 615, Limit: diskSpace{free: 1000}.limit(), free: 385}
+	require.InDelta(t, 0.82, u.Ratio(), 1e-9)
+	u.Limit = diskSpace{used: u.Used, free: u.free}.limit()
+	require.InDelta(t, 0.76, u.Ratio(), 0.01)
+	require.InDelta(t, 0.82, u.HighestRatio(), 1e-9)
+}
+
 func TestSuggestedSizeLimitEndsTheWarning(t *testing.T) {
 	t.Parallel()
 	for _, spans := range []int64{0, 100, 400} {
