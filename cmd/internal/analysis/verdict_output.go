@@ -37,6 +37,9 @@ func printVerdict(out io.Writer, r *verdict.Result, bot string, next followUp) e
 		printWorse(w, r, bot, next)
 	case r.Verdict == verdict.TooFewChats && len(r.Doubts) > 0:
 		printDoubt(w, r, bot, next)
+	case r.NoCommonUsers:
+		fmt.Fprintln(w, "Verdict: no KPI is significantly worse, but the releases served different groups of users, which can hide harm. "+
+			"Route some users of the same group to each release, or accept this result with --too-few=pass.")
 	case r.Verdict == verdict.TooFewChats:
 		fmt.Fprintf(w, "Verdict: there are too few chats to judge the release. Try again after %s.\n",
 			cli.Plural(r.ChatsNeeded, "more chat"))
@@ -196,6 +199,9 @@ func printNotes(w io.Writer, r *verdict.Result) {
 	}
 	if len(shifts) > 0 && len(r.BaselineDays) > 0 {
 		shifts = append(shifts, "The old values are adjusted to the new mix of chats, unless that would hide a severe change.")
+	}
+	if r.NoCommonUsers {
+		shifts = append(shifts, "The releases have hardly any group of users in common, so a difference may be due to their users.")
 	}
 	printParagraph(w, shifts)
 	if r.SharedChats > 0 {

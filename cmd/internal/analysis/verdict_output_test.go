@@ -130,3 +130,12 @@ func TestEachToleranceHasItsOwnFlag(t *testing.T) {
 		require.Equal(t, want, *got)
 	}
 }
+
+func TestVerdictDoesNotAskForMoreChatsIfTheReleasesShareNoUsers(t *testing.T) {
+	r := &verdict.Result{Comparison: verdict.Comparison{Verdict: verdict.TooFewChats, ChatsNeeded: 600, NoCommonUsers: true}}
+	var out strings.Builder
+	require.NoError(t, printVerdict(&out, r, "", followUp{}))
+	require.Contains(t, out.String(), "hardly any group of users in common")
+	require.Contains(t, out.String(), "accept this result with --too-few=pass")
+	require.NotContains(t, out.String(), "more chats")
+}

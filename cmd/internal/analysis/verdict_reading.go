@@ -19,8 +19,8 @@ const (
 	// verdictMargin is read before and after each period that is compared. It shows which chats began
 	// before the period or continued after it, and it contains the late ratings.
 	verdictMargin = time.Hour
-	// verdictHistory is read before the release, for the usual rate of rejected events. A version counts
-	// as new if it had no events for this long.
+	// verdictHistory is read before the release, for the usual rate of rejected events and the earlier chats
+	// of the groups that a canary took over. A version counts as new if it had no events for this long.
 	verdictHistory = 24 * time.Hour
 )
 

@@ -8,8 +8,6 @@ import (
 )
 
 const (
-	// maxCanaryShift is the share of the chats by which the traffic of two versions may differ.
-	maxCanaryShift = 0.1
 	// maxUnmatchedShare is the share of a release's chats that may have no counterpart in the baseline.
 	maxUnmatchedShare = 0.25
 	// A value has no counterpart if its share of the baseline is this many times smaller.
@@ -28,15 +26,10 @@ type difference struct {
 
 // difference returns nil if the sides are comparable.
 func (p *periods) difference() *difference {
-	for _, d := range userDimensions {
-		if unmatched, differs := p.mixDiffers(d); differs {
-			return &difference{
-				fmt.Sprintf("The release and its baseline are not comparable, because they served different %ss.", d),
-				func(s *sample) bool { return !unmatched[s.value(d)] },
-			}
-		}
+	if !p.canary {
+		return p.mixDifference()
 	}
-	if old, now := p.chats(); !p.canary || min(old, now) < minUsers {
+	if !p.hasEnoughChats() {
 		return nil
 	}
 	bothRanUntil := min(p.new.lastStart(), p.baseline[0].lastStart())
@@ -50,53 +43,64 @@ func (p *periods) difference() *difference {
 	}
 }
 
+// mixDifference returns nil unless many chats of the release have no counterpart in the baseline.
+func (p *periods) mixDifference() *difference {
+	for _, d := range userDimensions {
+		if unmatched, differs := p.mixDiffers(d); differs {
+			return &difference{
+				fmt.Sprintf("The release and its baseline are not comparable, because they served different %ss.", d),
+				func(s *sample) bool { return !unmatched[s.value(d)] },
+			}
+		}
+	}
+	return nil
+}
+
 // mixDiffers reports whether the sides differ too much in a dimension, and returns the values that have no counterpart in the
-// baseline. It ignores the chats without a value, because a release can start to report the dimension. The mix of earlier days can
-// be adjusted, as long as the baseline has such chats at all.
+// baseline. The mix can be adjusted, as long as the baseline has such chats at all.
 func (p *periods) mixDiffers(d chats.Dimension) (unmatched map[string]bool, differs bool) {
-	counts, totals := p.countBy(d)
+	counts, totals := p.countReported(d)
+	unmatched = map[string]bool{}
+	var unmatchedShare float64
+	for value, n := range counts {
+		if isShift(n, totals) && isMostlyNew(n, totals) {
+			unmatched[value] = true
+			unmatchedShare += n[1] / totals[1]
+		}
+	}
+	return unmatched, unmatchedShare >= maxUnmatchedShare
+}
+
+// countReported is like countBy, but ignores the chats without a value, because a release can start to report the dimension. It
+// returns no counts if too few chats remain.
+func (p *periods) countReported(d chats.Dimension) (counts map[string][2]float64, totals [2]float64) {
+	counts, totals = p.countBy(d)
 	totals[0] -= counts[""][0]
 	totals[1] -= counts[""][1]
 	delete(counts, "")
 	if min(totals[0], totals[1]) < minUsers {
-		return nil, false
+		return nil, totals
 	}
-	unmatched = map[string]bool{}
-	var shiftedShare, unmatchedShare float64
-	for value, n := range counts {
-		old := n[0] / totals[0]
-		now := n[1] / totals[1]
-		if now < old || !isShift(n, totals) {
-			continue
-		}
-		shiftedShare += now - old
-		if now > unmatchedFactor*old {
-			unmatched[value] = true
-			unmatchedShare += now
-		}
-	}
-	routedUnevenly := p.canary && shiftedShare >= maxCanaryShift
-	return unmatched, unmatchedShare >= maxUnmatchedShare || routedUnevenly
+	return counts, totals
 }
 
 // countBy returns the numbers of chats in the baseline and in the new period, for each value of a dimension and in total.
 func (p *periods) countBy(d chats.Dimension) (counts map[string][2]float64, totals [2]float64) {
 	counts = map[string][2]float64{}
-	for _, period := range p.all() {
-		side := int(oneIf(period == p.new))
-		for i := range period.samples {
-			if !period.samples[i].owns {
-				continue
-			}
-			value := period.samples[i].value(d)
-			n := counts[value]
-			n[side]++
-			counts[value] = n
-			totals[side]++
+	for side, s := range p.bySide {
+		if !s.owns {
+			continue
 		}
+		n := counts[s.value(d)]
+		n[side]++
+		counts[s.value(d)] = n
+		totals[side]++
 	}
 	return counts, totals
 }
+
+// isMostlyNew reports whether a value's share of the new period is many times its share of the baseline.
+func isMostlyNew(n, totals [2]float64) bool { return n[1]*totals[0] > unmatchedFactor*n[0]*totals[1] }
 
 // isShift reports whether the shares of a value on the two sides differ significantly.
 func isShift(n, totals [2]float64) bool {

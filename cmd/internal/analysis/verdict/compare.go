@@ -18,6 +18,7 @@ const (
 	doubtAlpha       = 0.01 // a severe change needs only this much evidence to prevent an approval
 	detectableChange = 0.05 // margin of sampling error that containment may have in an approved release
 	sufficientZ      = 2.25 // standard errors in that margin
+	mixZ             = 2    // standard errors from which an adjustment for the mix is more than chance
 	minUsers         = 50   // users needed on each side to approve a release
 	// minBaselineDays is the number of typical days that show how much a KPI varies between days.
 	minBaselineDays = 4
@@ -29,9 +30,11 @@ type comparer struct {
 	*periods
 	Comparison
 	strata          strata
-	previousRelease time.Time   // zero if unknown
-	pooled          bool        // the group has several bots
-	differs         *difference // nil if the sides served comparable traffic
+	previousRelease time.Time     // zero if unknown
+	pooled          bool          // the group has several bots
+	differs         *difference   // nil if the sides served comparable traffic
+	routing         routing       // nil unless a canary got another mix of users
+	uneven          *unevenCanary // nil if routing is nil
 }
 
 // test is the outcome of comparing one KPI.
@@ -39,6 +42,9 @@ type test struct {
 	Change
 	suspect        bool    // the change is severe and probably real, although it may not be significant
 	undecided      bool    // the change exceeds its sampling error, but the baseline is too short to tell it from a bad day
+	confounded     bool    // the KPI is worse, and it is unclear whether the different traffic is the reason
+	declined       bool    // the KPI is worse than before in the groups that only the canary serves
+	mixMargin      float64 // the margin of error of the adjustment for the mix
 	samplingMargin float64 // the margin of error without the variation between days
 	users          float64 // on the smaller side
 }
@@ -46,17 +52,25 @@ type test struct {
 // badDirection returns 1 if high values are bad, and -1 if low values are bad.
 func (k *kpi) badDirection() float64 { return 1 - 2*oneIf(k.LowIsBad) }
 
+// harm returns the change for the worse, which is negative for an improvement.
+func (k *kpi) harm(t *test) float64 { return k.badDirection() * t.Difference }
+
+// notable returns the size from which a change raises a doubt, although the mix of chats may explain it.
+func (k *kpi) notable(old float64) float64 { return k.scale.severe(old) / 3 }
+
 // compare judges the group. The budget is its share of the accepted false alarms.
 func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	c.Comparison = Comparison{KPIs: []Change{}, NotMeasured: []string{}, Doubts: []string{}}
 	c.Comparison.Old, c.Comparison.New = c.chats()
 	c.differs = c.difference()
-	incomparable := c.differs != nil && !c.pooled
-	if incomparable {
+	if c.differs != nil && !c.pooled {
 		c.doubt("", "%s", c.differs.reason)
 	}
-	// Two versions that run side by side should see the same traffic, so a difference in their mix is normally their own doing.
-	c.strata = stratify(c.periods, c.rate(containment, 0), !c.canary || incomparable)
+	if c.canary {
+		c.adjustForRouting()
+	} else {
+		c.strata = stratify(c.periods, c.rate(containment, 0), true)
+	}
 	c.ChatsNeeded = max(minUsers, c.Comparison.New)
 	kpis := c.kpis(t)
 	// Guards have tolerances so wide that chance rarely exceeds them, so they need no share of their own.
@@ -89,7 +103,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 		c.ChatsNeeded = 0
 	case c.ChatsNeeded > 0:
 		c.Verdict = TooFewChats
-	case len(c.Doubts) > 0:
+	case len(c.Doubts) > 0 || c.NoCommonUsers:
 		c.Verdict = TooFewChats
 		c.ChatsNeeded = c.Comparison.New
 	default:
@@ -100,12 +114,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 
 // compareKPI compares a KPI and records the outcome. It returns a zero test if the KPI is not measured.
 func (c *comparer) compareKPI(k *kpi, alpha float64) test {
-	var predictions []float64
-	var inflation float64
-	if len(c.strata.parent) > 1 {
-		predictions, inflation = c.strata.predict(k, c.periods)
-	}
-	t, ok := c.testKPI(k, predictions, inflation, alpha)
+	t, ok := c.testAdjusted(k, alpha)
 	if !ok {
 		if !k.guard {
 			c.NotMeasured = append(c.NotMeasured, k.Name)
@@ -115,7 +124,7 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) test {
 	// The mix can explain a difference, but the release may have changed the mix, for example by
 	// assigning other topics. Only the mix of bots is beyond its reach.
 	mixIsOwnDoing := !c.pooled && !c.canary
-	if predictions != nil && mixIsOwnDoing && t.Assessment != Worse {
+	if len(c.strata.parent) > 1 && mixIsOwnDoing && t.Assessment != Worse {
 		raw, _ := c.testKPI(k, nil, 0, alpha)
 		severe := k.scale.severe(raw.Old)
 		switch size := math.Abs(raw.Difference); {
@@ -123,14 +132,20 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) test {
 			t.suspect = t.suspect || raw.suspect
 		case size > severe && size-raw.Margin > severe/2:
 			t = raw
-		case size > severe/3:
+		case size > k.notable(raw.Old):
 			c.doubt(k.Name, "%s is significantly worse unless the changed mix of topics, languages, channels "+
 				"and segments is taken into account. Check whether the release changed that mix.", k.Name)
 		}
 	}
 	if t.Assessment == Worse && c.differs != nil && !c.isWorseForSameTraffic(k, alpha) {
 		t.Assessment = Changed
+		t.confounded = true
+	}
+	if t.confounded {
 		c.doubt("", "%s is worse, but the different traffic may be the reason.", k.Name)
+	}
+	if t.declined {
+		c.doubt(k.Name, "%s is worse than on the day before for the users that only the new release serves.", k.Name)
 	}
 	c.record(k, &t)
 	if !k.guard {
@@ -186,6 +201,20 @@ func (c *Comparison) doubt(question, format string, args ...any) {
 	c.Question = cmp.Or(c.Question, question)
 }
 
+// testAdjusted tests a KPI against a baseline that is adjusted to the new period's mix of strata.
+func (c *comparer) testAdjusted(k *kpi, alpha float64) (test, bool) {
+	var predictions []float64
+	var inflation float64
+	if len(c.strata.parent) > 1 {
+		predictions, inflation = c.strata.predict(k, c.periods)
+	}
+	t, ok := c.testKPI(k, predictions, inflation, alpha)
+	if ok && c.uneven != nil {
+		t = c.uneven.review(k, t, alpha)
+	}
+	return t, ok
+}
+
 // testKPI measures a KPI in all periods and tests the difference. With predictions, the baseline is
 // adjusted to the mix of chats in the new period.
 func (c *comparer) testKPI(k *kpi, predictions []float64, inflation, alpha float64) (test, bool) {
@@ -229,7 +258,9 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 		KPI: k.KPI, JSONKey: k.Key(), Old: old.value, New: now.value, Difference: now.value - old.value,
 		Margin: margin(old, bad, quantile, daily), Tolerance: k.tolerance(old.value), Assessment: NotSignificant,
 	}}
-	harm := bad * t.Difference
+	mixError := mixZ * math.Sqrt(inflation*old.variance)
+	t.mixMargin = math.Abs(k.scale.from(old.z-bad*mixError, now.n) - k.scale.from(old.z, now.n))
+	harm := k.harm(&t)
 	if harm < 0 {
 		t.Margin = max(t.Margin, margin(old, -bad, quantile, daily))
 	}

@@ -257,15 +257,14 @@ func TestShortBaselineDoesNotApproveAClearDrop(t *testing.T) {
 	}
 }
 
-func TestCanaryThatGetsOtherTrafficIsInDoubt(t *testing.T) {
+func TestCanaryThatGetsOnlyTheDifficultChannelIsApproved(t *testing.T) {
 	testutil.Slow(t)
 	s, easy, hard := newStream(), healthy(), healthy()
-	hard.channel, hard.handover = "voice", 0.5
+	hard.channel, hard.handover, hard.chats = "voice", 0.5, 1500
 	s.add(0, easy)
 	s.add(0, hard)
 	hard.source = "/v2"
 	s.add(0, hard)
 	r := s.judge(t, "/v1", "/v2", defaultTolerances)
-	require.Equal(t, TooFewChats, r.Verdict, findings(r))
-	require.Contains(t, findings(r), "different channels")
+	require.Equal(t, MayStay, r.Verdict, findings(r))
 }

@@ -26,8 +26,10 @@ var userDimensions = []chats.Dimension{chats.Segment, chats.Channel, chats.Langu
 // many barely moves the totals. The group's own systems may be at fault, so that does not prove the release worse.
 func (c *comparer) compareGroups(t Tolerances, budget float64) {
 	groups := map[string]*periods{}
+	var newGroups []string
 	for _, d := range userDimensions {
 		maps.Copy(groups, c.groupsOf(d))
+		newGroups = append(newGroups, c.newGroupsOf(d)...)
 	}
 	// A group that no longer reports its handover requests would look like an improvement.
 	requests := c.stopGuard(chats.ChatsWithKind.For(event.HandoverRequested.String()))
@@ -45,7 +47,22 @@ func (c *comparer) compareGroups(t Tolerances, budget float64) {
 			c.compareGroup(name, groups[name], kpis, alpha)
 		}
 	}
+	if newGroups == nil {
+		return
+	}
+	overall := make([]measurement, len(kpis))
+	for i := range kpis {
+		overall[i] = kpis[i].measure(c.baseline[0], nil)
+	}
+	slices.Sort(newGroups)
+	for _, name := range newGroups {
+		if len(c.Doubts) < limit {
+			c.compareNewGroup(name, groups[name], kpis, overall, alpha)
+		}
+	}
 }
+
+func groupName(d chats.Dimension, value string) string { return fmt.Sprintf("%s \"%s\"", d, value) }
 
 // groupsOf returns the chats with each value of a dimension, under names such as `channel "web"`. It returns nil if the
 // dimension does not divide the chats, or if the release no longer reports it.
@@ -56,11 +73,29 @@ func (p *periods) groupsOf(d chats.Dimension) map[string]*periods {
 	}
 	groups := map[string]*periods{}
 	for value, group := range p.split(func(s *sample) string { return s.value(d) }) {
-		if value != "" {
-			groups[fmt.Sprintf("%s \"%s\"", d, value)] = group
+		if _, hasChats := counts[value]; hasChats && value != "" {
+			groups[groupName(d, value)] = group
 		}
 	}
 	return groups
+}
+
+// newGroupsOf returns the names of the groups that a canary serves, and the old version hardly does.
+func (p *periods) newGroupsOf(d chats.Dimension) (names []string) {
+	if !p.canary {
+		return nil
+	}
+	counts, totals := p.countBy(d)
+	// If the canary reports the dimension more often, the old version may have served the same group without naming it.
+	newlyReported := counts[""][0]*totals[1]/totals[0] - counts[""][1]
+	for value, n := range counts {
+		mayBeUnreported := newlyReported > n[1]/2
+		isNew := n[0] < minUsers && n[1] >= minGroupChats && isMostlyNew(n, totals)
+		if value != "" && isNew && !mayBeUnreported {
+			names = append(names, groupName(d, value))
+		}
+	}
+	return names
 }
 
 // leastChats returns the lowest number of chats on the earlier days that are like the new one, or 0 unless there are several.
@@ -79,12 +114,36 @@ func (p *periods) leastChats() int {
 
 // compareGroup raises a doubt for the first KPI that is severely worse in a group.
 func (c *comparer) compareGroup(name string, group *periods, kpis []kpi, alpha float64) {
+	adjusted := c.routed(group, c.routing)
 	for i := range kpis {
 		k := &kpis[i]
-		t, ok := c.within(group).testKPI(k, nil, 0, alpha)
+		t, ok := adjusted.testAdjusted(k, alpha)
 		isSevere := k.detectsStop || math.Abs(t.Difference) >= k.scale.severe(t.Old)
 		if ok && t.Assessment == Worse && isSevere {
 			c.doubt(k.Name, "%s of the %s went from %s to %s.", k.Name, name, report.FormatValue(k.Unit, t.Old), report.FormatValue(k.Unit, t.New))
+			return
+		}
+	}
+}
+
+// compareNewGroup raises a doubt for the first KPI that is notably worse in a group than in the old version overall, unless the old
+// version's few chats in that group are similar.
+func (c *comparer) compareNewGroup(name string, group *periods, kpis []kpi, overall []measurement, alpha float64) {
+	for i := range kpis {
+		k := &kpis[i]
+		now := k.measure(group.new, nil)
+		if now.total == 0 || overall[i].total == 0 {
+			continue
+		}
+		t := c.test(baseline{k, overall[i : i+1]}, &now, 0, alpha)
+		isSimilar := func(p *period) bool {
+			old := k.measure(p, nil)
+			return old.users >= minGroupChats && k.badDirection()*(now.value-old.value) < k.harm(&t)/2
+		}
+		isNotable := t.Assessment == Worse && k.harm(&t) > k.notable(t.Old)
+		if isNotable && !isSimilar(group.baseline[0]) && !isSimilar(group.earlier[0]) {
+			c.doubt(k.Name, "%s is %s for the %s, compared with %s for all chats of the old release.", k.Name,
+				report.FormatValue(k.Unit, t.New), name, report.FormatValue(k.Unit, t.Old))
 			return
 		}
 	}

@@ -112,6 +112,7 @@ func (c *Collector) judgeBots(r *Result, p *periods, t Tolerances) {
 			r.Verdict = Worse
 		} else if b.Verdict == TooFewChats && share >= majorBotShare {
 			r.ChatsNeeded = max(r.ChatsNeeded, b.ChatsNeeded)
+			r.NoCommonUsers = r.NoCommonUsers || b.NoCommonUsers
 		}
 	}
 }

@@ -247,9 +247,15 @@ func TestVerdictsOnReleases(t *testing.T) {
 
 		"may lose users at once": {release: func(b *behavior) { b.turns = 1 }, verdict: TooFewChats, finding: "end after one message"},
 		"answers at once":        {both: func(b *behavior) { b.score = 3 }, release: func(b *behavior) { b.turns, b.score = 1, 4 }, verdict: MayStay},
-		"serves another channel": {release: func(b *behavior) { b.channel = "app" }, verdict: TooFewChats, finding: "different channels"},
+		"serves another channel": {
+			release: func(b *behavior) { b.channel = "app" }, verdict: TooFewChats, finding: "different channels", only: "periods",
+		},
 		"fails on another channel": {
 			release: func(b *behavior) { b.channel, b.handover = "app", 0.3 }, verdict: TooFewChats, finding: "Containment rate is worse, but",
+			only: "periods",
+		},
+		"fails on its own channel": {
+			release: func(b *behavior) { b.channel, b.handover = "app", 0.3 }, finding: "Containment rate", only: "canary",
 		},
 		"changes the currency": {release: func(b *behavior) { b.currency = "EUR" }, verdict: TooFewChats, finding: "costs in EUR"},
 		"hides its fallbacks":  {release: func(b *behavior) { b.hidesFallbacks = true }, verdict: TooFewChats, finding: "Fallbacks have"},

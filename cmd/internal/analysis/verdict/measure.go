@@ -81,7 +81,8 @@ func (k *kpi) measure(p *period, predictions []float64) measurement {
 }
 
 // strata divides chats into nested groups of similar chats: by bot, then by channel, language and
-// topic, and then by segment. A chat belongs to the smallest of its groups that is useful.
+// topic, and then by segment. A chat belongs to the smallest of its groups that is useful. The chats
+// of a canary are divided by bot and then by the routing.
 type strata struct {
 	parent []int // for each stratum, the stratum that contains it; a bot's stratum is its own parent
 }
@@ -90,11 +91,8 @@ type strata struct {
 type stratumKey struct{ bot, channel, language, topic, segment string }
 
 // eachStratumKey calls do for the groups of a sample, starting with the larger group.
-func (p *periods) eachStratumKey(s *sample, do func(stratumKey)) {
+func eachStratumKey(s *sample, do func(stratumKey)) {
 	key := stratumKey{s.bot(), s.value(chats.Channel), s.value(chats.Language), s.value(chats.Topic), ""}
-	if p.canary { // a version can choose the topics of its chats, but not which chats are routed to it
-		key.topic = ""
-	}
 	do(key)
 	key.segment = s.value(chats.Segment)
 	if key.segment != "" {
@@ -110,7 +108,7 @@ func stratify(p *periods, containment kpi, adjust bool) strata {
 		for i := 0; i < len(b.samples) && adjust; i++ {
 			s := &b.samples[i]
 			x, y := containment.of(s)
-			p.eachStratumKey(s, func(key stratumKey) {
+			eachStratumKey(s, func(key stratumKey) {
 				t := tallies[key]
 				tallies[key] = tally{t.contained + x*s.weight, t.engaged + y*s.weight}
 			})
@@ -127,7 +125,7 @@ func stratify(p *periods, containment kpi, adjust bool) strata {
 				result.parent = append(result.parent, len(result.parent))
 			}
 			s.stratum = bots[s.bot()]
-			p.eachStratumKey(s, func(key stratumKey) {
+			eachStratumKey(s, func(key stratumKey) {
 				if t := tallies[key]; t.engaged >= minStratumChats && t.contained >= minStratumContainment*t.engaged {
 					if _, ok := groups[key]; !ok {
 						groups[key] = len(result.parent)
@@ -179,8 +177,10 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 	}
 	predictions = make([]float64, n)
 	for i, parent := range st.parent { // a stratum precedes those nested in it
+		// The small strata of a canary count too, because together they can make up most of one side.
+		isRouted := p.canary && parent != i && denominators[i] > 0
 		switch {
-		case denominators[i] >= minStratumChats:
+		case denominators[i] >= minStratumChats || isRouted:
 			predictions[i] = numerators[i] / denominators[i]
 			if shift := now[i]/totalNow - old[i]/total; parent != i || p.canary {
 				inflation += shift * shift * total / denominators[i]

@@ -82,7 +82,8 @@ type period struct {
 type periods struct {
 	new      *period
 	baseline []*period
-	canary   bool // the baseline is another version at the same time
+	canary   bool      // the baseline is another version at the same time
+	earlier  []*period // for a canary, the old version on the day before
 }
 
 // noChatsError is an error that wraps ErrNoChats without repeating its text.
@@ -118,7 +119,13 @@ func (c *Collector) selectPeriods(since, end time.Time) (*periods, error) {
 	case c.New != "" && lacksOneRelease:
 		return nil, noChatsError{c.unknownRelease()}
 	case c.New != "":
-		return &periods{new: c.period(chats.NewSide, span, 0), baseline: []*period{c.period(chats.OldSide, span, 0)}, canary: true}, nil
+		dayBefore := timetext.TimeRange{From: span.From.AddDate(0, 0, -1), To: span.From.Add(-time.Nanosecond)}
+		return &periods{
+			new:      c.period(chats.NewSide, span, 0),
+			baseline: []*period{c.period(chats.OldSide, span, 0)},
+			earlier:  []*period{c.period(chats.OldSide, dayBefore, 0)},
+			canary:   true,
+		}, nil
 	case since.IsZero():
 		return nil, errors.New(`cannot determine the time of the release, because there is no custom event named "release"; set --from`)
 	}
@@ -238,6 +245,18 @@ func (p *period) chats() (n int) {
 // all returns the new period, followed by the baseline.
 func (p *periods) all() []*period { return append([]*period{p.new}, p.baseline...) }
 
+// bySide yields each sample with its side, which is 0 for the baseline and 1 for the new period.
+func (p *periods) bySide(yield func(int, *sample) bool) {
+	for _, period := range p.all() {
+		side := int(oneIf(period == p.new))
+		for i := range period.samples {
+			if !yield(side, &period.samples[i]) {
+				return
+			}
+		}
+	}
+}
+
 // chats returns the number of chats in the baseline and in the new period.
 func (p *periods) chats() (old, now int) {
 	for _, b := range p.baseline {
@@ -246,9 +265,14 @@ func (p *periods) chats() (old, now int) {
 	return old, p.new.chats()
 }
 
+func (p *periods) hasEnoughChats() bool {
+	old, now := p.chats()
+	return min(old, now) >= minUsers
+}
+
 // keep removes all samples but the wanted ones.
 func (p *periods) keep(wanted func(*sample) bool) {
-	for _, period := range p.all() {
+	for _, period := range append(p.all(), p.earlier...) {
 		period.samples = slices.DeleteFunc(period.samples, func(s sample) bool { return !wanted(&s) })
 		period.groupByUser()
 	}
@@ -263,7 +287,7 @@ func (p *periods) only(wanted func(*sample) bool) *periods {
 func (p *periods) split(key func(*sample) string) map[string]*periods {
 	groups := map[string]*periods{}
 	members := map[string][]*period{}
-	all := p.all()
+	all := append(p.all(), p.earlier...)
 	for i, whole := range all {
 		for j := range whole.samples {
 			k := key(&whole.samples[j])
@@ -279,7 +303,8 @@ func (p *periods) split(key func(*sample) string) map[string]*periods {
 		for _, m := range list {
 			m.groupByUser()
 		}
-		groups[k] = &periods{new: list[0], baseline: list[1:], canary: p.canary}
+		end := 1 + len(p.baseline)
+		groups[k] = &periods{new: list[0], baseline: list[1:end], earlier: list[end:], canary: p.canary}
 	}
 	return groups
 }

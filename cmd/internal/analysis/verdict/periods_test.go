@@ -85,7 +85,7 @@ func TestCallsWithoutAChatAreGroupedByBotAndUnknownUsersAreNot(t *testing.T) {
 }
 
 // languageMix returns periods with the given numbers of German and English chats.
-func languageMix(old, now [2]int, canary bool) *periods {
+func languageMix(old, now [2]int) *periods {
 	side := func(counts [2]int) *period {
 		p := &period{}
 		for i, language := range []string{"de", "en"} {
@@ -96,13 +96,13 @@ func languageMix(old, now [2]int, canary bool) *periods {
 		}
 		return p
 	}
-	return &periods{new: side(now), baseline: []*period{side(old)}, canary: canary}
+	return &periods{new: side(now), baseline: []*period{side(old)}}
 }
 
 func TestSidesDifferIfTheirMixIsFarApart(t *testing.T) {
 	for name, c := range map[string]struct {
 		old, now               [2]int
-		days, canary, reported bool
+		days, routed, reported bool
 	}{
 		"50 chats":               {[2]int{0, 50}, [2]int{50, 0}, true, true, true},
 		"49 old chats":           {[2]int{0, 49}, [2]int{50, 0}, false, false, false},
@@ -112,14 +112,14 @@ func TestSidesDifferIfTheirMixIsFarApart(t *testing.T) {
 		"five times as frequent": {[2]int{20, 180}, [2]int{50, 50}, false, true, true},
 		"more than five times":   {[2]int{20, 180}, [2]int{51, 49}, true, true, true},
 		"ten points":             {[2]int{0, 400}, [2]int{20, 180}, false, true, true},
-		"less than ten points":   {[2]int{4, 396}, [2]int{21, 179}, false, false, false},
+		"less than ten points":   {[2]int{4, 396}, [2]int{21, 179}, false, true, false},
 		"3.97 standard errors":   {[2]int{100, 100}, [2]int{74, 26}, false, false, false},
 		"4.14 standard errors":   {[2]int{100, 100}, [2]int{75, 25}, false, true, true},
 	} {
-		_, days := languageMix(c.old, c.now, false).mixDiffers(chats.Language)
-		_, canary := languageMix(c.old, c.now, true).mixDiffers(chats.Language)
-		reported := len(findShifts(languageMix(c.old, c.now, false))) > 0
-		assert.Equal(t, []bool{c.days, c.canary, c.reported}, []bool{days, canary, reported}, name)
+		_, days := languageMix(c.old, c.now).mixDiffers(chats.Language)
+		routed := findRouting(languageMix(c.old, c.now)) != nil
+		reported := len(findShifts(languageMix(c.old, c.now))) > 0
+		assert.Equal(t, []bool{c.days, c.routed, c.reported}, []bool{days, routed, reported}, name)
 	}
 }
 

@@ -64,6 +64,8 @@ type Comparison struct {
 	// Doubts describes signs of harm that do not prove the release worse. A comparison with doubts
 	// never has the verdict MayStay, and must not be approved for a lack of chats either.
 	Doubts []string `json:"doubts"`
+	// NoCommonUsers is set if two versions served different groups of users, so that only their totals could be compared.
+	NoCommonUsers bool `json:"-"`
 	// Passed lists the further checks that found nothing, and are therefore not in KPIs.
 	Passed []Change `json:"-"`
 	// Question is the argument with which the why command investigates the first doubt, or "".
@@ -78,10 +80,9 @@ type BotResult struct {
 	Comparison
 }
 
-// Change is the change in one KPI. When comparing periods, Old is the value that the baseline would
-// have had with the new period's mix of channels, languages, topics and segments, unless that would
-// hide a severe change. The change is significant if Difference exceeds Margin, and it is worse if it
-// also exceeds Tolerance.
+// Change is the change in one KPI. Old is the value that the baseline would have had with the
+// release's mix of chats, unless that would hide harm. The change is significant if Difference
+// exceeds Margin, and it is worse if it also exceeds Tolerance.
 type Change struct {
 	collectors.KPI `json:"-"`
 	JSONKey        string  `json:"kpi"` // see [collectors.KPI.Key]

@@ -30,10 +30,9 @@ func (c *comparer) compareUnknownDirections(budget float64) {
 		// Each direction is tested as if it were the bad direction, and gets half of the number's budget.
 		alpha := budget * unknownDirectionAlpha / float64(2*len(list))
 		k := c.rate(*m, 0)
-		predictions, inflation := c.strata.predict(&k, c.periods)
 		for _, falls := range []bool{false, true} {
 			k.LowIsBad = falls
-			t, ok := c.testKPI(&k, predictions, inflation, alpha)
+			t, ok := c.testAdjusted(&k, alpha)
 			if !ok || t.Assessment != Worse {
 				continue
 			}
