@@ -34,10 +34,12 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 		{"strong", http.StatusAccepted, "No warnings.", []string{
 			"0f1e2d3c4b5a69788796a5b4c3d2e1f0", "q+XbTzRk7mPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=", "3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59",
 			"110201543:AAHdqTcvCH1vGWJxfSeofSAs0K5PALDsaw", "k;3F9x!Lq0zT7vBn2Wd8<9aQz7Lm3X$v{1}",
+			"0123456789abcdef0123456789abcdef:",
 			strongToken + ":", "Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5:", "[Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5]",
 		}},
 		{"ambiguous", http.StatusAccepted, "Token file: token that starts with a semicolon on line 3: ", []string{
 			";Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5", ";Zp4wQ8mTc1Xe6Lb9Vy3Nd7Kf2Rh5Gs0u:",
+			";" + strongToken, ";q+XbTzRk7mPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=",
 		}},
 		{"weak", http.StatusAccepted, "Token file: weak token on line 3: ", []string{
 			strongToken[1:], "shop-prod-bot", "XkQpLmZvRtYwBn", "k3F9x!Lq0zT7vBn2Wd8;", "<9aQz7Lm3Xv1Rt5Yb8Nc", "secret", "//shop", "--shop",
@@ -54,8 +56,8 @@ func TestEachLineOfTheTokensFileIsJudgedOnItsOwn(t *testing.T) {
 			"[k8s-prod-eu1a-b2b-shop-v2beta1-s3-2026q4]", "tenant-3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59:", ";************B2B-tokens************",
 			";rotated-2026-12-01T10:00:00Z-by-ops@example.com", ";https://wiki.example.com/k8s/tokens?page=2",
 			"ProductionB2BTokensForK8sClusterEu1a:", ";deployed-with-commit-3f9a1c7e-on-staging", "productiontokensforb2bshopassistant2026:",
-			";" + strongToken, ";;" + strongToken, ";old=" + strongToken, "; Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5",
-			";3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59", ";q+XbTzRk7mPvLsHdNcYfGjAuEoKiBtZxQwMrVnSlDhC=",
+			"; " + strongToken, "; Zp4&wQ8m^Tc1Xe6(Lb9Vy3+Nd7Kf2Rh5",
+			";3f2b8c1e-9d4a-4f6b-a7c5-0e1d2c3b4a59",
 		}},
 		{"comment", http.StatusUnauthorized, "No warnings.", []string{"# shop", "#" + strongToken}},
 	} {

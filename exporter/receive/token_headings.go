@@ -14,7 +14,7 @@ const (
 var (
 	sectionHeader = regexp.MustCompile(`^\[.*\]$`)
 	uuidPattern   = regexp.MustCompile(`[[:xdigit:]]{8}(-[[:xdigit:]]{4}){3}-[[:xdigit:]]{12}`)
-	hexOrBase64   = regexp.MustCompile(`[[:xdigit:]]{32}|[\w+/-]{32}=`)
+	hexToken      = regexp.MustCompile(`^[[:xdigit:]]+:?$`)
 
 	// namePart matches the text between separators, except for abbreviations such as "k8s" and "eu1a".
 	namePart      = regexp.MustCompile(`[^-_./:]{5,}`)
@@ -26,11 +26,8 @@ var (
 // isHeading reports whether a line of the token file is a heading or an INI comment, such as "[shop]", "Staging:" or "; shop".
 // A password generator can put the same characters at the ends of a token, so the rest of the line decides.
 func isHeading(line []byte) bool {
-	if sectionHeader.Match(line) || bytes.HasPrefix(line, []byte(";")) {
-		// These encodings have no brackets or semicolons, so someone has added them to revoke the token.
-		return hexOrBase64.Match(line) || !isRandomSecret(line)
-	}
-	return bytes.HasSuffix(line, []byte(":")) && !isRandomSecret(line)
+	isMarked := sectionHeader.Match(line) || bytes.HasPrefix(line, []byte(";")) || bytes.HasSuffix(line, []byte(":"))
+	return isMarked && !isRandomSecret(line)
 }
 
 // isRandomSecret is stricter than isStrong, which also holds for a long name that contains "B2B" or a customer's UUID.
@@ -38,7 +35,11 @@ func isRandomSecret(line []byte) bool {
 	if !isStrong(line) || uuidPattern.Match(line) {
 		return false
 	}
+	isSection := sectionHeader.Match(line)
 	line = bytes.Trim(line, ";[]")
+	if hexToken.Match(line) {
+		return !isSection // a section can be named after an account's ID
+	}
 	var switches, wordLetters int
 	for _, part := range namePart.FindAll(line, -1) {
 		switches += len(characterRun.FindAll(part, -1)) - 1
