@@ -32,6 +32,7 @@ func TestFailedSideWorkKeepsTheReply(t *testing.T) {
 	}{
 		"named title":                   {chain, wrote("m", 3), title, refused("m"), true},
 		"named title in an own span":    {nil, wrote("m", 3), attrMap{"name": "TitleAgent"}, refused("m"), true},
+		"after a named reply":           {chain, wrote("m", 20).With("name", "answer"), chain, refused("m"), true},
 		"smaller model":                 {chain, wrote("m", 10), chain, refused("m-mini"), true},
 		"the step fails too":            {chain, wrote("m", 10), attrMap{"error": "Boom"}, refused("m-mini"), true},
 		"other model after a paragraph": {chain, wrote("m", 50), chain, refused("n"), true},
@@ -51,6 +52,8 @@ func TestFailedSideWorkKeepsTheReply(t *testing.T) {
 		"reply after a tool request":    {chain, wrote("m", 90).With("finish_reason", "tool_calls"), chain, refused("m-mini"), false},
 		"reply with more history":       {chain, wrote("m", 90), chain, refused("m-mini").With(twoMessages...), false},
 		"reply breaks off":              {chain, wrote("m", 90), chain, refused("m-mini").With("answer began", 5), false},
+		"named reply after a plan":      {chain, wrote("m", 90), chain.With("name", "generate_response"), refused("m-mini"), false},
+		"reply from a search":           {chain, wrote("m", 3), chain.With("name", "search_by_title"), refused("m"), false},
 		"reply about titles":            {chain, wrote("m", 3), chain.With("name", "title_insurance"), refused("m"), false},
 		"no sign of a delivery":         {nil, wrote("m", 90), nil, refused("m-mini"), false},
 	} {

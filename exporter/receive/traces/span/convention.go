@@ -108,7 +108,7 @@ func init() {
 	keep(turnNumber, "lk.e2e_latency", "turn.user_bot_latency_seconds", langfuseRoot, langfuseAsRoot) // used to find turns
 	keep("ai.usage.inputTokenDetails.noCacheTokens", "ai.usage.inputTokenDetails.cacheReadTokens")
 	keep(lastRoleAttribute, userMessagesAttribute, answeredToolsAttribute, requestedToolsAttribute, wantsToolAttribute, hasUserInput)
-	keep(hasReplyAttribute, nameDigestAttribute, titleAttribute, participantKind)
+	keep(hasReplyAttribute, nameDigestAttribute, jobAttribute, participantKind)
 	keep(identityAttributes...)
 	for f, names := range &attributeNames {
 		keep(names...)

@@ -55,7 +55,7 @@ var (
 	)
 	// reservation matches the phrases that keep a word of praise from being a thumbs up.
 	reservation = anyPhrase(
-		`\S+n t|(did|do|does|is|was)nt|cannot|never|neither|nothing|non|un|nicht|pas|far from|^0`,
+		`\S+n t|(did|do|does|is|was)nt|cannot|never|neither|nothing|non|un|nicht|pas|far from|^0|(helpful|liked?) 0$`,
 		`hardly|barely|scarcely|less|least|almost|partly|partially|somewhat|maybe|(could|should) (be|have)|but|\?`,
 		`wrong|incorrect|useless|poor|terrible`,
 		`undo(ne)?|removed?|cancell?ed|retracted|withdrawn|cleared`,

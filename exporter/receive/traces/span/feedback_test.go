@@ -51,7 +51,7 @@ func TestLabelsWithoutScoreBecomeThumbs(t *testing.T) {
 		"THUMBS_UP": event.Positive, "thumbsup": event.Positive, "Up": event.Positive, "upvote": event.Positive, "👍🏽": event.Positive,
 		"passed": event.Positive, "liked": event.Positive, "Very good!": event.Positive, "yes, thanks": event.Positive, "True": event.Positive,
 		"gave up": event.Unrated, "follow-up": event.Unrated, "setup": event.Unrated, "goodbye": event.Unrated, "password": event.Unrated,
-		"likely wrong": event.Unrated, "didn't like": event.Unrated, "wasn’t helpful": event.Unrated, "hardly helpful": event.Unrated,
+		"helpful=0": event.Unrated, "likely wrong": event.Unrated, "didn't like": event.Unrated, "wasn’t helpful": event.Unrated, "hardly helpful": event.Unrated,
 		"yes but slow": event.Unrated, "good?": event.Unrated, "0 likes": event.Unrated, "very": event.Unrated, "nicht good": event.Unrated,
 		"thumbs_up_removed": event.Unrated, "looks like spam": event.Unrated, "made it up": event.Unrated, "could be more helpful": event.Unrated,
 		"upset": event.Unrated, "notes": event.Unrated, "unlikely": event.Unrated,

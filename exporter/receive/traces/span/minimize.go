@@ -31,8 +31,8 @@ func (m *minimizer) minimize(s *Span) *Span {
 	if digest := s.NameDigest(); digest != 0 && s.attrs.get(nameDigestAttribute) == nil {
 		m.attrs = append(m.attrs, attribute{name: nameDigestAttribute, integer: int64(digest), kind: isInteger})
 	}
-	if s.GeneratesTitle() && s.attrs.get(titleAttribute) == nil {
-		m.attrs = append(m.attrs, attribute{name: titleAttribute, integer: 1, kind: isInteger})
+	if job := s.Job(); job != UnknownJob && s.attrs.get(jobAttribute) == nil {
+		m.attrs = append(m.attrs, attribute{name: jobAttribute, integer: int64(job), kind: isInteger})
 	}
 	m.span.attrs = m.attrs
 	for _, e := range s.events {

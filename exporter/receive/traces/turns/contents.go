@@ -77,8 +77,8 @@ func (n *node) survey() {
 		}
 		in.mainCall = in.lastCall
 	}
-	if in.mainCall != nil && n.GeneratesTitle() {
-		in.mainCall.forTitle = true
+	if in.mainCall != nil && in.mainCall.job == span.UnknownJob {
+		in.mainCall.job = n.Job()
 	}
 	in.reply = n.replySpan()
 }

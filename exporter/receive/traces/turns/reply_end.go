@@ -36,7 +36,7 @@ func (n *node) replyEnd() uint64 {
 func (n *node) appendReplyCalls(calls []*node) []*node {
 	for _, child := range n.children {
 		switch {
-		case !child.affectsReply(), child.forTitle, child.Kind() == event.ToolCalled:
+		case !child.affectsReply(), child.isForTitle(), child.Kind() == event.ToolCalled:
 		case child.IsChatCall(), child.IsAgent() && child.contents.lastCall == nil:
 			calls = append(calls, child)
 		default:

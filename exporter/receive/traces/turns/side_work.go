@@ -33,6 +33,8 @@ func (n *node) findMainCall() (main *node) {
 
 func (n *node) hasMainCall() bool { return !n.counted && !n.background && n.contents.mainCall != nil }
 
+func (n *node) isForTitle() bool { return n.job == span.ForTitle }
+
 // affectsReply reports whether a child span has a say in the outcome and the time of the reply.
 func (n *node) affectsReply() bool {
 	return n.Step != nil && !n.IsEvaluation() && !n.background && !n.failedSideWork
@@ -42,21 +44,24 @@ func (n *node) affectsReply() bool {
 func (n *node) isSideWorkOf(main *node) bool {
 	call := n.contents.mainCall
 	switch {
-	case main == nil, main == call, main.forTitle, !main.Succeeded(), main.WantsTool():
+	case main == nil, main == call, main.isForTitle(), !main.Succeeded(), main.WantsTool():
 		return false
 	case n.contents.hasTools, n.contents.startsWithToolResult():
 		return false
-	case call.forTitle:
+	case call.isForTitle():
 		return true
-	case call.contents.streamed, !main.mayBeReply():
+	case call.job == span.ForReply, call.contents.streamed, !main.mayBeReply():
 		return false
 	}
 	seemsDelivered := main.contents.streamed || n.parent.HasStatusOK()
 	return seemsDelivered && call.isLesserCallThan(main)
 }
 
-// isLesserCallThan reports whether an LLM call has a smaller job than the call "main", judging by their models and inputs.
+// isLesserCallThan reports whether an LLM call has a smaller job than the call "main", judging by their names, models and inputs.
 func (n *node) isLesserCallThan(main *node) bool {
+	if main.job == span.ForReply {
+		return true
+	}
 	history := n.contents.history
 	if history > max(1, main.contents.history) {
 		return false
@@ -78,7 +83,7 @@ func (n *node) isLesserCallThan(main *node) bool {
 func (n *node) mayBeReply() bool {
 	tokens := n.textTokens()
 	isVerdict := tokens > 0 && tokens < minSentenceTokens
-	return n.Succeeded() && !n.WantsTool() && !n.forTitle && !isVerdict
+	return n.Succeeded() && !n.WantsTool() && !n.isForTitle() && !isVerdict
 }
 
 // textTokens returns the output tokens of an LLM call without its reasoning tokens, or 0 if they are unknown.

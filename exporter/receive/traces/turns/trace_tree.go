@@ -75,7 +75,7 @@ type node struct {
 	contents       *contents // nil again after the span has been counted
 	ownName        span.NameDigest
 	background     bool         // the sender has marked the span or an ancestor with bot.chats=false
-	forTitle       bool         // the span is an LLM call, and its name or an ancestor's name says that it generates a title
+	job            span.Job     // of an LLM call, from its own name or an ancestor's name
 	failedSideWork bool         // see findMainCall
 	turn           *Turn        // the turn that the span belongs to, or nil
 	firstTurn      *Turn        // the span's own turn, or else the first turn among its descendants
