@@ -136,7 +136,7 @@ func (a *assembler) assemble(rows []entry) error {
 	inherit(a.messages, func(e *entry) *string { return &e.user }, anonymous)
 	a.applyDelays()
 	chats := splitChats(a.messages, timeouts)
-	if repeatsScore(a.messages) {
+	if repeatsScore(a.messages, len(chats)) {
 		chats = [][]entry{a.messages}
 	}
 	placeScores(chats)

@@ -42,10 +42,22 @@ func moveOpeningResults(rows []entry, idleTimeout time.Duration) {
 	}
 }
 
-// repeatsScore reports whether all messages of a chat ID have the same CSAT score. An export has then copied one vote to every row.
-func repeatsScore(messages []entry) bool {
-	differs := func(m entry) bool { return m.score != messages[0].score }
-	return !messages[0].is(userIsChat) && !slices.ContainsFunc(messages, differs)
+// repeatsScore reports whether an export has copied one CSAT score to all messages of a chat ID, or to all messages of one role.
+func repeatsScore(messages []entry, chats int) bool {
+	first := slices.IndexFunc(messages, func(m entry) bool { return m.score != 0 })
+	if first < 0 || messages[0].is(userIsChat) {
+		return false
+	}
+	copies := 0
+	for i := range messages {
+		switch m := &messages[i]; {
+		case m.score == messages[first].score:
+			copies++
+		case m.score != 0, m.role == messages[first].role:
+			return false
+		}
+	}
+	return copies == len(messages) || copies > chats // otherwise, each chat can have its own vote
 }
 
 // placeScores leaves only the last CSAT score of each chat, on its last message. If no user wrote in a chat, such as a late survey, its

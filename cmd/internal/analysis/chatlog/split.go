@@ -58,7 +58,7 @@ func (s *splitter) firstChat(messages []entry) (chat []entry, lastActivity int64
 }
 
 // operatorReplies reports whether a human agent replies to the current chat after its idle timeout, but within the operator timeout.
-// The user may write again while waiting. If the bot answers that message, it has started a new chat.
+// The user may write again while waiting. If the bot answers that message or has just greeted the user, a new chat has started.
 func (s *splitter) operatorReplies(chat []entry, lastActivity int64) bool {
 	if !slices.ContainsFunc(chat, byUser) {
 		return false
@@ -66,10 +66,11 @@ func (s *splitter) operatorReplies(chat []entry, lastActivity int64) bool {
 	wasServed := byOperator(chat[len(chat)-1])
 	askedAgain := false
 	for i := len(chat); i < len(s.rest) && s.rest[i].at-lastActivity < int64(s.timeouts.Operator); i++ {
+		wasGreeted := i > len(chat) && s.rest[i-1].role == roleBot && s.rest[i].at-s.rest[i-1].at < int64(s.timeouts.Idle)
 		switch author := s.rest[i].role; {
 		case author == roleOperator:
 			return true
-		case author == roleUser && wasServed, author == roleBot && askedAgain:
+		case author == roleUser && wasServed, author == roleUser && wasGreeted, author == roleBot && askedAgain:
 			return false
 		case author == roleUser:
 			askedAgain = true

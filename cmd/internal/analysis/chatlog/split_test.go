@@ -64,6 +64,7 @@ func TestAHumanAgentsReplyWithinTheOperatorTimeoutEscalatesItsChat(t *testing.T)
 		{"the second reply is late", "user@0 bot@1 agent@2 user@3 agent@90 user@91", "escalated"},
 		{"the bot answers a new question", "user@0 bot@1 user@60 bot@61 agent@62", "contained escalated"},
 		{"a new question after a prompt reply", "user@0 bot@1 agent@2 user@60 agent@61", "escalated escalated"},
+		{"the bot greets a returning user", "user@0 bot@1 bot@100 user@101 agent@105", "contained escalated"},
 		{"an old greeting", "bot@0 user@60 agent@61 user@120 bot@121", "escalated contained"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
@@ -87,6 +88,7 @@ func TestHandoversAndScoresCountForEachChatOfAnID(t *testing.T) {
 		name, script string
 		want         counted
 	}{
+		{"a score on every row of the bot", "user@0 bot@1=4 user@100 bot@101=4 user@102 bot@103=4", counted{"contained contained", 0, "4"}},
 		{"separate results", "user@0 bot@1!=2 user@500 bot@501=5 user@900 bot@901!=1", counted{"escalated contained escalated", 2, "251"}},
 		{"equal scores", "user@0 bot@1=4 user@500 bot@501=4", counted{"contained contained", 0, "44"}},
 		{"results on every row of the ID", "user@0!=4 bot@1!=4 user@500!=4 bot@501!=4", counted{"escalated escalated", 2, "4"}},
