@@ -107,8 +107,8 @@ func (r *Report) expiryNote() string {
 			r.moment(e.filled.To) + ". " + strings.Join(consequences, " ")
 	}
 	return "Events before " + r.oldestEvent() + " have expired from the stream. " + strings.Join(consequences, " ") + " To get more " +
-		"history, read the exporter's own history with --storage.path, raise the stream's max_age (--nats.create-max-age for a new " +
-		"stream), or read it from Prometheus with --prometheus.url."
+		"history, read whole days from the exporter's history (--storage.path), raise the stream's max_age (--nats.create-max-age " +
+		"for a new stream), or read it from Prometheus with --prometheus.url."
 }
 
 // omitsExpired reports whether any row has no value because events have expired.

@@ -16,7 +16,7 @@ func (h *History) NeedsReplay(p Period, extent func() (stream.Extent, error)) bo
 	endsBefore := func(t time.Time) bool { return !h.Live && !h.Reaches(t) }
 	var neededSince time.Time
 	switch {
-	case boundaryAt(p.From) < h.MissedUntil:
+	case boundaryAt(p.From) < h.MissedUntil, endsBefore(p.From):
 		neededSince = p.From
 	case boundaryAt(bothPeriods.From) < h.MissedUntil,
 		!h.isInZone(bothPeriods),

@@ -23,6 +23,7 @@ func TestStreamIsReplayedOnlyIfItGivesABetterReport(t *testing.T) {
 		"complete":                 {from: "2026-12-10 12:00", to: "2026-12-11 12:00", now: justAfter, latestStart: never},
 		"lacks the last minute":    {from: "1d", now: justAfter, latestStart: 7},
 		"lacks the last hour":      {from: "1d", now: justAfter.Add(time.Hour), latestStart: 10},
+		"lacks the whole period":   {from: "1d", now: inDecember(13.5), latestStart: 12},
 		"live with a backlog":      {from: "1d", now: justAfter, live: true, latestStart: never},
 		"chosen times":             {from: "2026-12-11 09:10", to: "2026-12-11 10:00", now: justAfter, latestStart: 11},
 		"other time zone":          {from: "1d", now: justAfter.In(time.FixedZone("", 3600)), live: true, latestStart: 10},

@@ -11,8 +11,8 @@ import (
 )
 
 // ExtendHistory continues a history that was loaded from dir up to the given time, as a running exporter does. The caller
-// asserts that the stream has no later messages than the history's checkpoint. The rolling counts of users fall even
-// without messages, so ExtendHistory needs memory for the whole state.
+// asserts that the stream has no message between the history's checkpoint and that time. The rolling counts of users fall
+// even without messages, so ExtendHistory needs memory for the whole state.
 func ExtendHistory(h *History, dir string, until time.Time) error {
 	paths, err := List(dir)
 	if err != nil {

@@ -54,9 +54,17 @@ func (in *eventInput) historySource(ctx context.Context, storagePath string, o *
 		in.log.Warn(skipped, "reason", "the history was recorded in another time zone")
 		return nil
 	}
-	isQuiet := streamErr == nil && extent.Created.Equal(cp.Created) && extent.Last == cp.Seq
-	if isQuiet && !source.Reaches(o.Period.To) {
-		if err := storage.ExtendHistory(stored, dir, time.Now()); err != nil {
+	var quietUntil time.Time
+	switch {
+	case streamErr != nil:
+	case !extent.Created.Equal(cp.Created):
+		source.Warnings = []string{"The stream has been replaced, so the newest events may be missing. See the exporter's status page."}
+	case !source.Reaches(o.Period.To):
+		// If all events of the period follow the checkpoint, a replay is better than a report without any.
+		quietUntil = in.quietUntil(ctx, cp.Position, source.Reaches(o.Period.From))
+	}
+	if !quietUntil.IsZero() {
+		if err := storage.ExtendHistory(stored, dir, quietUntil); err != nil {
 			in.log.Warn("failed to read the exporter's state; its history ends with the last event", "err", err)
 		}
 		source.Files = stored.Files
@@ -66,6 +74,30 @@ func (in *eventInput) historySource(ctx context.Context, storagePath string, o *
 		return nil
 	}
 	return source
+}
+
+// quietUntil returns the end of the pause that follows a checkpoint's last message, which a report must not take for missing
+// data. It returns the zero time if there is no such pause, or if the pause is over and mayBeOver is false.
+func (in *eventInput) quietUntil(ctx context.Context, at stream.Position, mayBeOver bool) time.Time {
+	const minPause = time.Minute // a shorter pause is not worth loading the exporter's state
+	source, disconnect, err := in.withoutLog().connect(ctx)
+	if err != nil {
+		return time.Time{}
+	}
+	defer disconnect()
+	now := time.Now()
+	next, info, err := source.Peek(ctx, at)
+	lostMessages := info.First > at.Seq+1 || info.Last < at.Seq
+	switch {
+	case err != nil || lostMessages:
+		return time.Time{}
+	case next == nil:
+		return now
+	case mayBeOver && next.Time-at.Time > int64(minPause):
+		return time.Unix(0, next.Time-1)
+	default:
+		return time.Time{}
+	}
 }
 
 // otherStream says why the flags select another stream than the stream of a checkpoint, or returns "".

@@ -122,9 +122,23 @@ func TestHistoryIsReadOnlyIfItMatchesTheStreamAndTheSettings(t *testing.T) {
 			require.Equal(t, c.want, source != nil)
 			if c.want {
 				require.Equal(t, in.cfg.KPIs.Session, source.Settings)
+				require.Equal(t, c.dir == ofEarlierStream, source.Warnings != nil, "the warning about a replaced stream")
 			}
 		})
 	}
 	require.NotEmpty(t, regexp.MustCompile(`(?m)^ *Custom events +3 +3 `).FindString(
 		runLine(t, "report --from=2026-06-20 --to=2026-06-22 --storage.path="+dir+" "+url)), "the command must read the history")
+}
+
+func TestPauseBeforeTheUnreadMessagesIsNotMissingData(t *testing.T) {
+	resumed := time.Date(2026, 7, 3, 9, 0, 0, 0, time.UTC)
+	url := "--nats.url=" + serveEvents(t, turnLines(resumed, "/v1 shop web a", "", "")).URL()
+	in := inputWithBudget(t, defaultBudget, url)
+	extent, err := StreamExtent(t.Context(), in.nats, in.source)
+	require.NoError(t, err)
+	position := stream.Position{Stream: in.source.Stream, Subjects: in.source.Subjects, Created: extent.Created}
+	command := "report --format=csv " + url + " --storage.path=" + storageAfterUpgrade(t, in.cfg, position)
+
+	require.NotContains(t, runLine(t, command+" --from=2026-06-26 --to=2026-07-02"), "Warning")
+	require.Contains(t, runLine(t, command+" --from=2026-07-03 --to=2026-07-03"), "Chats,Chats,count,1,")
 }
