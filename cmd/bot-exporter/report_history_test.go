@@ -9,6 +9,7 @@ import (
 	"path/filepath"
 	"slices"
 	"strconv"
+	"strings"
 	"syscall"
 	"testing"
 	"time"
@@ -95,7 +96,10 @@ func (p *pastDays) requireCounts(report string, first, last int) {
 	require.NoError(p.t, json.Unmarshal([]byte(report), &rows), report)
 	want, got := p.count(first, last), map[string]float64{}
 	for _, row := range rows {
-		if _, ok := want[row.KPI]; ok || row.Module == "Warnings" {
+		isWarning := row.Module == "Warnings" && row.KPI != "Warnings about the input" // that row only counts the others
+		isAboutNewWindow := strings.Contains(row.KPI, "users.windows did not include 2d")
+		isUnexpected := isWarning && !isAboutNewWindow
+		if _, ok := want[row.KPI]; ok || isUnexpected {
 			got[row.KPI] = row.Value
 		}
 	}

@@ -266,7 +266,7 @@ func TestCommandsReportThatNATSIsUnreachable(t *testing.T) {
 	testutil.Slow(t)
 	const remedy = `; check that NATS \(or the exporter that embeds it\) is running and that --nats.url is correct`
 	for command, why := range map[string]string{
-		"report":                          `: .*connection refused` + remedy + ` \(the report reads the NATS stream; to query Prometheus instead, set --prometheus.url\)`,
+		"report":                          `: .*connection refused` + remedy + ` \(the report reads the NATS stream; to read the exporter's history, set --storage.path; to query Prometheus instead, set --prometheus.url\)`,
 		"check --nats":                    `: .*connection refused` + remedy,
 		"simulate --rate=1000 --events=1": `(: .*connection refused)?` + remedy, // The connection error may not have arrived yet, so it is optional.
 	} {
