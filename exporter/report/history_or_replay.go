@@ -10,10 +10,14 @@ import (
 )
 
 // NeedsReplay reports whether the stream gives a better report on p than the history does. That is the case if the history
-// is imprecise or incomplete, and the stream lacks nothing that matters more. The function extent is called only if necessary.
+// is imprecise or incomplete, and the stream reaches back far enough. The function extent is called only if necessary.
 func (h *History) NeedsReplay(p Period, extent func() (stream.Extent, error)) bool {
 	bothPeriods := timetext.TimeRange{From: p.Previous(p.TimeRange).From, To: p.To}
 	endsBefore := func(t time.Time) bool { return !h.Live && !h.Reaches(t) }
+	hasGap := func() bool {
+		recorded := Result{Coverage: coverageOf(history.Select(h.Files)), fromHistory: true}
+		return recorded.holes(bothPeriods) != nil
+	}
 	var neededSince time.Time
 	switch {
 	case boundaryAt(p.From) < h.MissedUntil, endsBefore(p.From):
@@ -21,6 +25,7 @@ func (h *History) NeedsReplay(p Period, extent func() (stream.Extent, error)) bo
 	case boundaryAt(bothPeriods.From) < h.MissedUntil,
 		!h.isInZone(bothPeriods),
 		!p.toleratesRounding(),
+		!h.Live && p.endsNow && hasGap(), // a replay gains both the missing days and the newest events
 		endsBefore(p.To.Add(-lagTolerance(p.TimeRange))):
 		neededSince = bothPeriods.From
 	case endsBefore(p.To):

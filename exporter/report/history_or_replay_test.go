@@ -2,6 +2,7 @@ package report
 
 import (
 	"io"
+	"slices"
 	"testing"
 	"time"
 
@@ -42,5 +43,15 @@ func TestStreamIsReplayedOnlyIfItGivesABetterReport(t *testing.T) {
 				assert.False(t, h.NeedsReplay(p, func() (stream.Extent, error) { return extent, io.EOF }), "NATS is unreachable")
 			}
 		})
+	}
+}
+
+func TestCheckpointWithAMissingDayYieldsToTheStreamUpToNow(t *testing.T) {
+	p := periodOf(t, "1d", "", inDecember(11.5))
+	extent := func() (stream.Extent, error) { return stream.Extent{From: inDecember(9), Messages: 1}, nil }
+	for day, replays := range map[int]bool{8: false, 10: true} {
+		h := decemberHistory()
+		h.Files = slices.Delete(h.Files, day-7, day-6)
+		assert.Equal(t, replays, h.NeedsReplay(p, extent), "without %d December", day)
 	}
 }
