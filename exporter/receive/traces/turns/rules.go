@@ -115,19 +115,6 @@ func (a *Assembler) turnOf(n *node, out *Completed) *Turn {
 	return t
 }
 
-// turnOfBackground returns the turn that background work accompanies, or nil. The turn's messages stay as they are.
-func (a *Assembler) turnOfBackground(n *node, of conversation) *Turn {
-	if t := a.sameTurn(n, of); t != nil {
-		return t
-	}
-	for _, t := range slices.Backward(a.recentTurns[of]) {
-		if t.start <= n.Start() {
-			return t
-		}
-	}
-	return nil
-}
-
 // addToExistingTurn adds the span n to a turn of its conversation. It returns that turn, or nil if
 // the span belongs to none.
 func (a *Assembler) addToExistingTurn(n *node, of conversation, out *Completed) *Turn {

@@ -1,6 +1,10 @@
 package turns
 
-import "github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+)
 
 // This file tells the LLM call that writes the reply from side work, such as generating a title. A reply followed by a
 // failed title looks much like a routing call followed by a failed reply. In doubt, the later call is the reply, so
@@ -94,4 +98,17 @@ func (n *node) textTokens() float64 {
 		return output
 	}
 	return output - reasoning
+}
+
+// turnOfBackground returns the turn that background work accompanies, or nil. The turn's messages stay as they are.
+func (a *Assembler) turnOfBackground(n *node, of conversation) *Turn {
+	if t := a.sameTurn(n, of); t != nil {
+		return t
+	}
+	for _, t := range slices.Backward(a.recentTurns[of]) {
+		if t.start <= n.Start() {
+			return t
+		}
+	}
+	return nil
 }
