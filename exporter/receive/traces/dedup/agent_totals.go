@@ -103,7 +103,7 @@ func (a *instrumentedAgents) explainsMissingCalls(run *Step) bool {
 	return true
 }
 
-// detachedCalls remembers when the latest LLM call started that names an agent and has arrived without a parent. Such
+// detachedCalls remembers the start of each agent's latest LLM call that has arrived without a parent. Such
 // a call is never found inside its run if the trace context was lost, or if a filter drops a span between the two.
 type detachedCalls struct {
 	latest bounded.Map[callerKey, uint64]
