@@ -31,6 +31,8 @@ type Alert struct {
 
 	Expr   promql.Expr // the alert fires for each series in the result
 	period Duration    // how far back the rule's value reaches
+	// Stateful replaces Expr in Prometheus if it is set. Unlike Expr, it may read recorded series and ALERTS.
+	Stateful promql.Expr
 
 	// The annotation texts are templates that can use $value and $labels.
 	Summary     string
@@ -43,6 +45,7 @@ type Alert struct {
 	Meaning, Threshold string
 
 	expr      string
+	stateful  string
 	linkStart string    // template for the start of the dashboard link's time range; defaults to Range
 	pending   *Duration // replaces the setting "for"
 }
@@ -115,6 +118,9 @@ func (sel selection) addAlert(a Alert) {
 		a.Dashboard = by
 	}
 	a.Expr = sel.withoutOverridden(a.Expr)
+	if len(a.Stateful.Defs()) > 0 {
+		a.Stateful = sel.withoutOverridden(a.Stateful)
+	}
 	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
 		// Round percentages to two digits, because small samples do not support more.
 		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "$value | humanizePercentage", "$value | "+percentFormat)
@@ -122,6 +128,9 @@ func (sel selection) addAlert(a Alert) {
 	var err error
 	if a.expr, err = a.Expr.PromQL(); err != nil {
 		sel.errs = append(sel.errs, fmt.Errorf("failed to build the query of alert %s: %w", a.Name, err))
+	}
+	if a.stateful, err = a.Stateful.PromQL(); err != nil {
+		sel.errs = append(sel.errs, fmt.Errorf("failed to build the Prometheus query of alert %s: %w", a.Name, err))
 	}
 	sel.alerts = append(sel.alerts, &a)
 }

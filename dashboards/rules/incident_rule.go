@@ -14,16 +14,6 @@ const incidentWindow = "now"
 
 const percentFormat = `printf "%.2g" | humanizePercentage`
 
-// The series that Prometheus writes for each alert, and its labels.
-var (
-	alertName   = metric.Label{Name: "alertname"}
-	alertState  = metric.OneOf("alertstate", "pending", "firing")
-	alertWindow = metric.Label{Name: "window"}
-	alertSeries = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: []metric.Label{
-		metric.Bot, metric.Channel, alertName, alertState, alertWindow, collectors.Tool, collectors.Segment, segmentOutcome,
-	}}
-)
-
 // incident describes the notification for an alert that has several windows.
 type incident struct {
 	by      []metric.Label // labels for which the alert fires separately

@@ -107,7 +107,7 @@ func alertGroups(cfg Config, module string, alerts []*Alert) []group {
 }
 
 func (a *Alert) prometheusRule(cfg Config) rule {
-	r := rule{Alert: a.Name, Expr: a.expr, Labels: a.labels(),
+	r := rule{Alert: a.Name, Expr: cmp.Or(a.stateful, a.expr), Labels: a.labels(),
 		Annotations: a.annotations(cfg, "$labels", func(text string) string { return text })}
 	r.Annotations["description"] += a.Cause + a.whyCommand()
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
