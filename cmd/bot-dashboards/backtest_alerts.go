@@ -27,8 +27,6 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 	if err != nil {
 		return err
 	}
-	// An incident rule reads the alerts that did fire, so it says nothing about the given thresholds.
-	alerts = slices.DeleteFunc(alerts, func(a *rules.Alert) bool { return a.Incident })
 	if err := c.checkScraped(ctx, cfg.Selector); err != nil {
 		return err
 	}

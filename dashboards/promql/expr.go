@@ -101,12 +101,17 @@ func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 func (e Expr) Top(n int) Expr { return e.wrap(fmt.Sprintf("topk(%d, ", n), ")") }
 
 // Lowest keeps the series with the smallest value in each group.
-func (e Expr) Lowest(by ...metric.Label) Expr {
+func (e Expr) Lowest(by ...metric.Label) Expr { return e.first("bottomk", by) }
+
+// Highest keeps the series with the largest value in each group.
+func (e Expr) Highest(by ...metric.Label) Expr { return e.first("topk", by) }
+
+func (e Expr) first(op string, by []metric.Label) Expr {
 	names := make([]string, len(by))
 	for i, l := range by {
 		names[i] = l.Name
 	}
-	return e.wrap("bottomk by ("+strings.Join(names, ", ")+") (1, ", ")")
+	return e.wrap(op+" by ("+strings.Join(names, ", ")+") (1, ", ")")
 }
 
 // Func calls a function such as clamp_min with e and any further scalar arguments.
@@ -238,6 +243,15 @@ func (e Expr) Compare(op string, o Expr) Expr { return binary(e, op, o, precComp
 // Or returns the series of e, and the series of o that have no match in e. The operands may have
 // different labels.
 func (e Expr) Or(o Expr) Expr { return e.match("or", o, precOr, nil) }
+
+// Union joins one or more expressions with [Expr.Or].
+func Union(list ...Expr) Expr {
+	e := list[0]
+	for _, o := range list[1:] {
+		e = e.Or(o)
+	}
+	return e
+}
 
 // OrElse returns e if it has any series, and o otherwise.
 func (e Expr) OrElse(o Expr) Expr { return e.match("or on ()", o, precOr, nil) }

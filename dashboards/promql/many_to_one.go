@@ -9,6 +9,11 @@ func (e Expr) AddIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("+", 
 // MulIgnoring returns e * o, and matches series like [Expr.AddIgnoring].
 func (e Expr) MulIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("*", l, o, precMul) }
 
+// CompareIgnoring is like [Expr.Compare], and matches series like [Expr.AddIgnoring].
+func (e Expr) CompareIgnoring(op string, l metric.Label, o Expr) Expr {
+	return e.ignoring(op, l, o, precCompare)
+}
+
 // DivIgnoring returns e / o, and matches series like [Expr.AddIgnoring].
 func (e Expr) DivIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("/", l, o, precMul) }
 

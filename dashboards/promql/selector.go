@@ -1,6 +1,7 @@
 package promql
 
 import (
+	"cmp"
 	"fmt"
 	"regexp"
 	"slices"
@@ -131,6 +132,7 @@ type Selector struct {
 	suffix   string
 	matchers []string // in addition to the scope's matchers
 	offset   string
+	merge    string // aggregation that merges replicas; defaults to max
 	err      error
 }
 
@@ -262,6 +264,13 @@ func (s Selector) Increase(w Window) Expr {
 	return s.over("increase", w)
 }
 
+// MeanIncrease is like [Selector.Increase], but merges replicas by their average. Use it to compare counters on which
+// replicas can disagree: the difference of two averages is the average of each replica's own difference.
+func (s Selector) MeanIncrease(w Window) Expr {
+	s.merge = "avg"
+	return s.Increase(w)
+}
+
 // Delta returns a gauge's change over a window.
 func (s Selector) Delta(w Window) Expr { return s.over("delta", w) }
 
@@ -280,7 +289,7 @@ func (s Selector) mergeReplicas(text string) Expr {
 	if e.err != nil || len(s.scope.Replicas) == 0 {
 		return e
 	}
-	e = e.wrap("max without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
+	e = e.wrap(cmp.Or(s.merge, "max")+" without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
 	// Remove the replica labels from the list of result labels that later operations are checked
 	// against. If a user wrongly listed a label such as job or bot as a replica label, keep it in
 	// the list. Otherwise building a query that groups by that label would fail.

@@ -26,7 +26,6 @@ type Alert struct {
 	KeepFiring Duration
 	OnError    bool // also fire if Grafana cannot query Prometheus
 	Slow       bool // the query is expensive, so Prometheus evaluates the rules of its module less often
-	Incident   bool // the rule combines the alert's other rules by reading ALERTS, which only Prometheus writes
 	Labels     map[string]string
 
 	Expr   promql.Expr // the alert fires for each series in the result
@@ -46,6 +45,9 @@ type Alert struct {
 
 	expr      string
 	stateful  string
+	records   []rule    // recording rules that Stateful reads
+	group     string    // alerts that share recording rules have a rule group of their own
+	facts     string    // replaces Summary in Prometheus, whose templates can run queries
 	linkStart string    // template for the start of the dashboard link's time range; defaults to Range
 	pending   *Duration // replaces the setting "for"
 }

@@ -54,6 +54,8 @@ type Share struct {
 type Rate struct {
 	Share    `yaml:",inline"`
 	Adaptive `yaml:",inline"`
+	// Chosen reports whether the configuration file names the threshold or the severity, even with its default value.
+	Chosen bool `yaml:"-"`
 }
 
 // Quantile configures an alert on a quantile of durations.
@@ -131,7 +133,7 @@ type Score struct {
 }
 
 // ScoreDrop configures an alert on a drop in the average CSAT rating. The settings after Adaptive
-// apply only while the comparison with usual values is off.
+// configure the comparison with the previous window.
 type ScoreDrop struct {
 	Common   `yaml:",inline"`
 	Adaptive `yaml:",inline"`

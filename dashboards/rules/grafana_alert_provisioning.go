@@ -70,7 +70,7 @@ func grafanaProvisioning(cfg Config, alerts []*Alert) provisioning {
 	for _, m := range modules(alerts) {
 		g := grafanaGroup{OrgID: 1, Name: "bot-" + m, Folder: cfg.Folder, Interval: interval}
 		for _, a := range alerts {
-			if a.Module != m || a.Incident {
+			if a.Module != m {
 				continue
 			}
 			r := a.grafanaRule(cfg)

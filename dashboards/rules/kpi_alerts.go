@@ -13,17 +13,20 @@ import (
 func kpiAlerts() []alertSpec {
 	return []alertSpec{
 		// Handover
-		alert("BotHandoverRateHigh", Rate{Share{
+		alert("BotHandoverRateHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour, day}, Above: 0.3, MinCount: 50,
-		}, automatic}, shareAlert{
+		}, Adaptive: automatic}, shareAlert{
 			kpi:     collectors.ChatsHandoverRate,
 			rate:    "chat handover rate",
 			wholes:  "chats",
 			parts:   "included a request for a human agent",
 			meaning: "Users ask for a human agent in a high percentage of chats.",
 			cause:   topicCause(session.Escalated),
+
+			baseline: collectors.HandoverBaseline, affected: "chats had a handover",
+			causes: llmOutage, oftenHigh: true,
 		}.highOrUnusual),
-		// This rule exists only while BotHandoverRateHigh does not compare with usual values.
+		// This rule exists only if the user has configured it, or if BotHandoverRateHigh does not compare with usual values.
 		alert("BotHandoverRateAboveLastWeek", LastWeek{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: 6 * hour, Factor: 1.5, Points: 0.05, MinCount: 200,
 		}, shareAlert{
@@ -33,35 +36,9 @@ func kpiAlerts() []alertSpec {
 			parts:   "included a request for a human agent",
 			meaning: "Users ask for a human agent in a much higher percentage of chats than in the previous week.",
 		}.aboveLastWeek).namedAs("BotHandoverRateHigh"),
-		// BotHandoverFell fires if far fewer users than expected ask for a human. The expected
-		// number is today's number of chats times the handover rate at the same time yesterday and
-		// last week.
-		ruleOverPeriod("BotHandoverFell", ShareDrop{
+		alert("BotHandoverFell", ShareDrop{
 			Common: Common{Severity: warning, For: 15 * minute}, Window: 2 * hour, Factor: 0.33, MinCount: 20,
-		}, func(sel selection, s ShareDrop) (promql.Expr, Duration) {
-			rate := collectors.ChatsHandoverRate
-			expected := func(ago Duration) promql.Expr {
-				return sel.ratio(rate, s.Window, ago).Mul(sel.count(rate.Denominator, s.Window, 0))
-			}
-			factor := promql.Number(s.Factor)
-			requests := sel.count(rate.Numerator, s.Window, 0)
-			e := requests.Compare("<", factor.Mul(expected(day).Where(">=", s.MinCount)))
-			e = e.Unless(requests.Compare(">=", factor.Mul(expected(week))))
-			return sel.withMinCount(e, rate.Numerator, s.Window, day, s.MinCount), s.Window
-		}, Alert{
-			Summary: botChannelPrefix + "the number of chats with a handover request fell to {{ $value | printf \"%.0f\" }} " +
-				"in the last {window:words}, less than {factor:percent} of the expected number.",
-			Description: "Users of " + botChannelText + " may be unable to ask for a human agent. The expected number is the " +
-				"number of chats in the last {window:words}, multiplied by the chat handover rate at the same time " +
-				"yesterday.",
-			Meaning: "Users ask for a human agent far less often than at the same time yesterday and last week. The handover " +
-				"feature may be broken.",
-			Threshold: "the percentage of chats with a handover request in the last {window} is unusually low. It must be " +
-				"below {factor:percent} of the rate at the same time yesterday. If last week's data exists, the rate " +
-				"must also be below {factor:percent} of the rate at the same time last week. At least {min_count} " +
-				"chats must have had a handover request in the same period yesterday. Yesterday's rate must also " +
-				"predict at least {min_count} such chats today",
-		}),
+		}, fallAlert{collectors.ChatsHandoverRate, collectors.HandoverBaseline}.add),
 		alert("BotHandoverWaitLong", Quantile{
 			Common: Common{Severity: warning, For: 20 * minute}, Window: hour, Quantile: 0.75, Above: 5 * minute, MinCount: 20,
 		}, quantileAlert{
@@ -124,19 +101,22 @@ func kpiAlerts() []alertSpec {
 			impact:  "Users are waiting too long for the bot to respond.",
 			meaning: "The bot takes a long time to respond to user messages.",
 		}.high),
-		alert("BotFallbackRateHigh", Rate{Share{
+		alert("BotFallbackRateHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour}, Above: 0.2, MinCount: 100,
-		}, automatic}, shareAlert{
+		}, Adaptive: automatic}, shareAlert{
 			kpi:    collectors.FallbackRate,
 			rate:   "fallback rate",
 			wholes: "bot messages",
 			parts:  "were fallbacks, which the bot sends when it does not understand the user",
 			meaning: "A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand " +
 				"the user.",
+
+			baseline: collectors.FallbackBaseline, affected: "bot messages were fallbacks",
+			causes: llmOutage, manyPerChat: true, oneUserCanRaise: true,
 		}.highOrUnusual),
-		alert("BotChatsAbandoned", Rate{Share{
+		alert("BotChatsAbandoned", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{6 * hour}, Above: 0.3, MinCount: 60,
-		}, automatic}, shareAlert{
+		}, Adaptive: automatic}, shareAlert{
 			kpi:    collectors.AbandonedChats,
 			rate:   "abandonment rate",
 			wholes: "engaged chats",
@@ -144,21 +124,26 @@ func kpiAlerts() []alertSpec {
 			meaning: "A high percentage of chats end with an unanswered user message, or right after the bot failed to " +
 				"understand the user. Only engaged chats (chats with a user message or a handover) are included.",
 			cause: topicCause(session.Abandoned),
+
+			baseline: collectors.AbandonmentBaseline, affected: "engaged chats were abandoned",
+			causes: llmOutage,
 		}.highOrUnusual),
 
 		// Segments
 		segmentAlert(),
 
 		// Feedback
-		alert("BotNegativeFeedbackHigh", Rate{Share{
+		alert("BotNegativeFeedbackHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 30 * minute}, Windows: []Duration{day}, Above: 0.4, MinCount: 100,
-		}, automatic}, shareAlert{
-			kpi:      collectors.NegativeShare,
-			counters: &collectors.NegativeFirstShare,
-			rate:     "negative feedback rate",
-			wholes:   "feedback ratings",
-			parts:    "were negative (thumbs down)",
-			meaning:  "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
+		}, Adaptive: automatic}, shareAlert{
+			kpi:     collectors.NegativeShare,
+			rate:    "negative feedback rate",
+			wholes:  "feedback ratings",
+			parts:   "were negative (thumbs down)",
+			meaning: "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
+
+			baseline: collectors.FeedbackBaseline, affected: "feedback ratings were negative",
+			causes: llmOutage, manyPerChat: true, oneUserCanRaise: true,
 		}.highOrUnusual),
 
 		// Satisfaction
@@ -210,32 +195,36 @@ func kpiAlerts() []alertSpec {
 		}, selection.trafficStopped),
 
 		// Models and tools
-		alert("BotModelErrorsHigh", Rate{Share{
+		alert("BotModelErrorsHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 5 * minute}, Windows: []Duration{15 * minute, 6 * hour}, Above: 0.1, MinCount: 50,
-		}, automatic}, shareAlert{
+		}, Adaptive: automatic}, shareAlert{
 			kpi:     collectors.FailedLLMCalls,
-			outages: true,
 			rate:    "LLM error rate",
 			wholes:  "LLM calls",
 			parts:   "failed",
 			meaning: "A high percentage of the bot's LLM calls fail.",
 			cause: cause{collectors.FailedLLMCalls.Numerator, collectors.LLMCalls.Label("model"),
 				`Compared with yesterday, errors increased most for the model "%s".`},
+
+			baseline: collectors.LLMErrorBaseline, affected: "LLM calls failed",
+			manyPerChat: true,
 		}.highOrUnusual),
 		alert("BotModelCostHigh", Spend{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: day, Weeks: 2, Factor: 2, Above: 5, MinCount: 100,
 		}, selection.costHigh),
-		alert("BotToolErrorsHigh", Rate{Share{
+		alert("BotToolErrorsHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour}, Above: 0.2, MinCount: 40,
-		}, automatic}, shareAlert{
+		}, Adaptive: automatic}, shareAlert{
 			kpi:     collectors.FailedCallsOfTools,
-			outages: true,
 			rate:    "tool error rate",
 			wholes:  "calls to the tool",
 			parts:   "failed, so the bot may be unable to complete tasks that need this tool",
 			meaning: "A high percentage of the calls to one tool fail.",
 			per:     []metric.Label{collectors.Tool},
 			prefix:  "Tool {{ $labels.tool }} of " + botChannelText + ": ",
+
+			baseline: collectors.ToolErrorBaseline, affected: "calls failed",
+			manyPerChat: true,
 		}.highOrUnusual),
 
 		// Quality

@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"go.yaml.in/yaml/v3"
+
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
@@ -31,6 +33,17 @@ type rule struct {
 	KeepFiringFor string            `yaml:"keep_firing_for,omitempty"`
 	Labels        map[string]string `yaml:"labels,omitempty"`
 	Annotations   map[string]string `yaml:"annotations,omitempty"`
+
+	comment string
+}
+
+// MarshalYAML writes the rule below its comment.
+func (r rule) MarshalYAML() (any, error) {
+	type plain rule
+	var n yaml.Node
+	err := n.Encode(plain(r))
+	n.HeadComment = r.comment
+	return &n, err
 }
 
 // Evaluation intervals of rule groups. Samples go stale after five minutes, so the slow interval is
@@ -92,23 +105,43 @@ func (r rule) reads(others []rule) bool {
 	})
 }
 
-// alertGroups returns the rule groups for a module's alerts.
+// alertGroups returns the rule groups for a module's alerts. Each recording rule comes just before the first alert that reads it.
 func alertGroups(cfg Config, module string, alerts []*Alert) []group {
-	g := group{Name: "bot-" + module + ".alerts", Interval: interval}
+	var groups []group
 	for _, a := range alerts {
-		if a.Module == module {
-			g.Rules = append(g.Rules, a.prometheusRule(cfg))
-			if a.Slow {
-				g.Interval = slowInterval
-			}
+		if a.Module != module {
+			continue
+		}
+		name := strings.TrimSuffix("bot-"+module+".alerts."+a.group, ".")
+		i := slices.IndexFunc(groups, func(g group) bool { return g.Name == name })
+		if i < 0 {
+			i = len(groups)
+			groups = append(groups, group{Name: name, Interval: interval})
+		}
+		groups[i].add(cfg, a)
+	}
+	return groups
+}
+
+// add appends an alert, and those of its recording rules that the group lacks.
+func (g *group) add(cfg Config, a *Alert) {
+	for _, record := range a.records {
+		if !slices.ContainsFunc(g.Rules, func(r rule) bool { return r.Expr == record.Expr }) {
+			g.Rules = append(g.Rules, record)
 		}
 	}
-	return []group{g}
+	g.Rules = append(g.Rules, a.prometheusRule(cfg))
+	if a.Slow {
+		g.Interval = slowInterval
+	}
 }
 
 func (a *Alert) prometheusRule(cfg Config) rule {
 	r := rule{Alert: a.Name, Expr: cmp.Or(a.stateful, a.expr), Labels: a.labels(),
 		Annotations: a.annotations(cfg, "$labels", func(text string) string { return text })}
+	condition, _, _ := strings.Cut(a.Threshold, ". ")
+	r.comment = "Fires if " + strings.Join(strings.Fields(condition), " ") + "."
+	r.Annotations["summary"] = cmp.Or(a.facts, a.Summary)
 	r.Annotations["description"] += a.Cause + a.whyCommand()
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
 	// their panel at the time of firing.

@@ -82,8 +82,13 @@ type shareAlert struct {
 	meaning string
 	cause   cause
 
-	outages  bool            // the ratio is an error rate, which an outage raises to nearly 100%
-	counters *collectors.KPI // replaces a KPI that is based on gauges in the rules that read last week
+	// These fields are for alerts that also compare with usual values.
+	baseline        *collectors.Baseline
+	affected        string   // completes the sentence "41 of 120", such as "LLM calls failed"
+	causes          []string // see usualAlert
+	oftenHigh       bool     // many healthy bots are above the default threshold, so it is no target
+	manyPerChat     bool     // the baseline caps the influence of each chat
+	oneUserCanRaise bool     // an angry user can push the rate above the threshold
 
 	per        []metric.Label   // additional grouping labels
 	prefix     string           // template that starts the summary and names its subject; defaults to the bot and channel
@@ -96,36 +101,44 @@ func (a shareAlert) description(w Duration) string {
 	return fmt.Sprintf("In the last %s, {{ $value | humanizePercentage }} of %s %s", w.words(), a.wholes, a.parts)
 }
 
-// high adds one rule per configured window, which fires if the ratio is above its threshold. A long
-// window would keep the alert firing long after the problem ends. Its rule therefore also resolves
+// longWindow is the shortest window that would keep an alert firing long after the problem ends.
+const longWindow = 6 * hour
+
+// above returns the ratio in a window if it is above its threshold. A long window has no result
 // once recent data is back below the threshold.
-func (a shareAlert) high(sel selection, s Share) {
-	const longWindow = 6 * hour
-	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
-	prefix := cmp.Or(a.prefix, botChannelPrefix)
+func (a shareAlert) above(sel selection, s Share, w Duration) promql.Expr {
 	minCountOf := a.minCountOf
 	if minCountOf.Series == nil {
 		minCountOf = a.kpi.Denominator
 	}
+	e := sel.ratio(a.kpi, w, 0, a.per...).Where(">", s.Above)
+	last := w / 4
+	recent := sel.ratio(a.kpi, last, 0, a.per...)
+	switch {
+	case w >= day: // small bots have no chats at night, so do not require recent data
+		e = e.Unless(recent.Where("<=", s.Above)).And(sel.existedAgo(a.kpi.Denominator, w, a.per...))
+	case w >= longWindow:
+		e = sel.withMinCount(e.And(recent.Where(">", s.Above)), minCountOf, last, 0, s.MinCount/4, a.per...)
+	}
+	if short := slices.Min(s.Windows); w > short {
+		e = e.Unless(sel.withMinCount(sel.ratio(a.kpi, short, 0, a.per...).Where("<=", s.Above), minCountOf, short, 0, s.MinCount/4, a.per...))
+	}
+	return sel.withMinCount(e, minCountOf, w, 0, s.MinCount, a.per...)
+}
+
+// high adds one rule per configured window, which fires if the ratio is above its threshold.
+func (a shareAlert) high(sel selection, s Share) {
+	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
+	prefix := cmp.Or(a.prefix, botChannelPrefix)
 	for _, w := range s.Windows {
-		e := sel.ratio(a.kpi, w, 0, a.per...).Where(">", s.Above)
 		var lately, recovery string
 		if w >= longWindow {
 			last := w / 4
-			recent := sel.ratio(a.kpi, last, 0, a.per...)
-			if w < day {
-				e = sel.withMinCount(e.And(recent.Where(">", s.Above)), minCountOf, last, 0, s.MinCount/4, a.per...)
-			} else { // small bots have no chats at night, so do not require recent data
-				e = e.Unless(recent.Where("<=", s.Above)).And(sel.existedAgo(a.kpi.Denominator, w, a.per...))
-			}
 			lately = ". The rate over the last " + last.words() + " shows no recovery"
 			recovery = ". The alert resolves early if the rate in the last " + last.String() + " is no longer above the threshold"
 		}
-		if short := slices.Min(s.Windows); w > short {
-			e = e.Unless(sel.withMinCount(sel.ratio(a.kpi, short, 0, a.per...).Where("<=", s.Above), minCountOf, short, 0, s.MinCount/4, a.per...))
-		}
 		sel.addAlert(Alert{
-			Window: w.String(), period: w, Expr: sel.withMinCount(e, minCountOf, w, 0, s.MinCount, a.per...),
+			Window: w.String(), period: w, Expr: a.above(sel, s, w),
 			Summary: fmt.Sprintf("%sthe %s was {{ $value | humanizePercentage }} in the last %s (threshold %s).",
 				prefix, a.rate, w.words(), formatPercent(s.Above)),
 			Description: a.description(w) + lately + ".",

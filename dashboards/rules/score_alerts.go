@@ -5,25 +5,46 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
+// csatFallWithoutBaseline returns the fall of the weekly CSAT rating of the bots that have no baseline. Because few
+// installations need this query, it reads only one sample an hour.
+func (sel selection) csatFallWithoutBaseline(s ScoreDrop) promql.Expr {
+	csat := collectors.AverageFirstScore
+	average := func(ago promql.Window) promql.Expr {
+		ratings := sel.scope.Count(csat.Denominator, baselineWindow, ago, perBot...).Where(">=", s.MinCount)
+		return sel.scope.Count(csat.Numerator, baselineWindow, ago, perBot...).Div(ratings)
+	}
+	baseline := comparison{sel, collectors.CSATBaseline}.inlined(windowOf(week)).observations
+	return average(week.window()).Sub(average("")).Where(">", s.Points).Unless(baseline)
+}
+
 // csatDropped adds the rules for BotCSATDropped.
 func (sel selection) csatDropped(s ScoreDrop) {
 	const meaning = "The average rating in customer satisfaction (CSAT) surveys is lower than usual."
 	sel.recordLimit(collectors.AverageScore, 0, 0, 0)
-	if s.enabled() {
-		sel.unusualCSAT(s.Adaptive, meaning)
-		return
-	}
 	csat := collectors.AverageFirstScore
 	fall := sel.ratio(csat, s.Window, s.Window).Sub(sel.ratio(csat, s.Window, 0)).Where(">", s.Points)
+	fall = sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount)
+	if s.enabled() {
+		sel.addWorseThanUsual(usualAlert{
+			baseline: collectors.CSATBaseline, causes: llmOutage, name: "the average CSAT rating",
+			problem: `the average CSAT rating is {{ $value | printf "%.2f" }}, which is unusually low.`,
+			facts:   facts{botChannelPrefix, "CSAT ratings"},
+		}, s.Adaptive, Alert{Settings: s, Module: moduleOf(fall), Meaning: meaning})
+	}
+	condition := ""
+	if s.enabled() && !isTuned(s, sel.spec.defaults) {
+		fall = sel.csatFallWithoutBaseline(s)
+		condition = "the exporter is too old to learn usual values, and "
+	}
 	sel.addAlert(Alert{
-		Expr: sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount), period: s.Window,
+		Expr: fall, period: s.Window,
 		Summary: botChannelPrefix + "the average CSAT rating fell by {{ $value | printf \"%.2f\" }} points (threshold " +
 			"{points}).",
 		Description: "In the last {window:words}, the average customer satisfaction (CSAT) rating of " + botChannelText +
 			" was {{ $value | printf \"%.2f\" }} points lower than in the previous {window:words}. Ratings range " +
 			"from 1 to 5.",
 		Meaning: meaning,
-		Threshold: "the average CSAT rating in the last {window} is more than {points} points lower than in the {window} " +
+		Threshold: condition + "the average CSAT rating in the last {window} is more than {points} points lower than in the {window} " +
 			"before. Each period must have at least {min_count} ratings",
 	})
 }

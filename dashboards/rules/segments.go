@@ -11,7 +11,7 @@ import (
 )
 
 // SegmentRise configures the alert on a segment whose rates are far above its own earlier rates. The
-// settings after Adaptive apply only while the comparison with usual values is off.
+// settings after Adaptive configure the comparison with the previous week.
 type SegmentRise struct {
 	Common   `yaml:",inline"`
 	Adaptive `yaml:",inline"`
@@ -27,23 +27,9 @@ func segmentAlert() alertSpec {
 	}, selection.segmentUnhealthy)
 }
 
-const (
-	// baselinePadding is added to the number of affected chats in the baseline. A segment with
-	// little history may have had few such chats by chance, so its baseline must err on the high side.
-	baselinePadding = 3
-
-	// A bot can have hundreds of segments, and a user who starts several chats dominates a small one.
-	// The rules on usual values therefore need more evidence than those for a whole bot.
-	segmentEvidence, segmentMinSample = 80, 20
-	segmentMinUsual, containedPadding = 0.05, 25
-)
-
-// segmentWindows has the smallest factor that fires for each window. It is higher than for a whole bot,
-// because a segment's usual value is the same at all times. Several days even out that variation.
-var segmentWindows = []struct {
-	window Duration
-	factor float64
-}{{30 * minute, 2.5}, {2 * hour, 2.5}, {8 * hour, 2.5}, {3 * day, 2.2}}
+// baselinePadding is added to the number of affected chats in the baseline. A segment with
+// little history may have had few such chats by chance, so its baseline must err on the high side.
+const baselinePadding = 3
 
 var (
 	segmentOutcome = collectors.SegmentChats.Label("outcome") // tells the alert's two rates apart
@@ -58,55 +44,33 @@ const (
 	segmentMeaning  = "One segment (a customer, plan or region) has far more handovers or abandoned chats than usual."
 )
 
+// segmentMargin raises the deviation at which a segment fires, because a bot can have hundreds of segments, and
+// each of them can cause a false alarm.
+const segmentMargin = 0.5
+
 // segmentUnhealthy adds the rules for BotSegmentUnhealthy. Each rule covers both rates, so that they
 // share the query for the number of chats.
 func (sel selection) segmentUnhealthy(s SegmentRise) {
-	if !s.enabled() {
+	if s.enabled() {
+		sel.addWorseThanUsual(usualAlert{
+			baseline: collectors.SegmentBaseline, name: "a segment's escalation or abandonment rate",
+			causes:  slices.Concat(llmOutage, []string{"BotHandoverRateHigh", "BotChatsAbandoned"}),
+			problem: "the " + segmentRateName + " is {{ $value | humanizePercentage }}, which is unusually high.",
+			facts:   facts{segmentPrefix, "engaged chats " + segmentVerb},
+			margin:  segmentMargin,
+		}, s.Adaptive, Alert{Settings: s, Module: "segments", Meaning: segmentMeaning, Dashboard: perSegment, Slow: true})
+	}
+	if !s.enabled() || isTuned(s, sel.spec.defaults) {
 		for _, w := range s.Windows {
 			sel.addAlert(segmentRule{s, w}.withMargin(sel.scope))
 		}
-		return
 	}
-	for _, u := range segmentWindows {
-		sel.addUsualRule(segmentRule{s, u.window}.worseThanUsual(sel.scope, u.factor), u.window)
-	}
-	const recent, factor = day, 2
-	affected := affectedChats(sel.scope)
-	lastWeek := affected.Ago(week.window()).Increase(recent.window()).Sum(perSegmentRate...)
-	sel.addIncidentRule(incident{
-		by: perSegmentRate, value: segmentValue, format: percentFormat,
-		lasts:   affected.Increase(recent.window()).Sum(perSegmentRate...).Compare(">", promql.Number(factor).Mul(lastWeek)),
-		until:   fmt.Sprintf("the last %s had at most %d times as many affected chats as the same period last week", recent, factor),
-		problem: segmentPrefix + "the " + segmentRateName + " is unusually high", meaning: segmentMeaning,
-	})
 }
 
 // segmentRule builds the queries of one window's rule.
 type segmentRule struct {
 	SegmentRise
 	window Duration
-}
-
-// worseThanUsual returns a rule with the same form as the rules on a bot's rates. It compares the
-// affected chats with the contained chats instead of all chats. A failure also reduces the contained
-// chats, but a user who starts many chats does not.
-func (r segmentRule) worseThanUsual(s promql.Scope, minFactor float64) Alert {
-	w := r.window.window()
-	chats := containedChats(s)
-	contained := chats.Not(collectors.Segment, metric.Other).Increase(w).Sum(perSegment...).Add(promql.Number(containedPadding))
-	expected := r.baseline(s, chats, wholeDays).Func("clamp_min", segmentMinUsual).MulIgnoring(segmentOutcome, contained)
-	affected := affectedChats(s).Increase(w).Sum(perSegmentRate...)
-	factor, formula := r.rateFactor(minFactor, segmentEvidence, affected.Where(">=", segmentMinSample))
-
-	a := r.alert(s, affected.Compare(">", expected.Mul(factor)))
-	count := `{{ $value | printf "%.0f" }} chats `
-	a.Summary = segmentPrefix + count + segmentVerb + " in the last " + r.window.words() + ", which is unusually many."
-	a.Description = r.description(count)
-	a.Threshold = fmt.Sprintf("k / (c + %d) is above its usual value × %s, where k is the number of a segment's escalated chats "+
-		"in the last %s, and c is the number of its contained, resolved and transferred chats. The same applies to abandoned chats. "+
-		"There must be at least %d affected chats, and a usual value below %v counts as %[5]v",
-		containedPadding, formula, r.window, segmentMinSample, segmentMinUsual)
-	return a
 }
 
 // withMargin returns a rule that fires if a segment's rate among n engaged chats is above
@@ -117,29 +81,20 @@ func (r segmentRule) worseThanUsual(s promql.Scope, minFactor float64) Alert {
 // of 9 corresponds to 6 standard errors. The margin allows for the variation between days.
 func (r segmentRule) withMargin(s promql.Scope) Alert {
 	tolerance := promql.Number(round(r.Margin * r.Margin)).Add(promql.Number(r.MinCount).Div(r.chats(s)))
-	baseline := r.baseline(s, engagedChats(s), baselineWindow)
+	baseline := r.baseline(s)
 	threshold := baseline.Func("sqrt").AddIgnoring(segmentOutcome, tolerance.Func("sqrt")).Squared()
 
-	a := r.alert(s, r.rate(s).Compare(">", threshold))
+	a := Alert{
+		Window: r.window.String(), Expr: r.rate(s).Compare(">", threshold), period: r.window, Slow: true, Dashboard: perSegment,
+		Cause: r.baselineAnnotation(s), Meaning: segmentMeaning,
+	}
 	a.Summary = segmentPrefix + "the " + segmentRateName + " rose to {{ $value | humanizePercentage }} in the last " + r.window.words() + "."
-	a.Description = r.description("{{ $value | humanizePercentage }} of the engaged chats ")
+	a.Description = "In the last " + r.window.words() + ", {{ $value | humanizePercentage }} of the engaged chats of segment " +
+		"{{ $labels.segment }} " + segmentVerb + ". That is far more than usual for this segment."
 	a.Threshold = fmt.Sprintf("a segment's escalation or abandonment rate among its n engaged chats in the last %s is above "+
 		"(√b + √({margin}² + {min_count}/n))². The baseline b is the segment's rate in the 7d that ended %s ago, "+
 		"with %d affected chats added", r.window, r.baselineEnd(), baselinePadding)
 	return a
-}
-
-// alert returns a rule with the given condition, and without the texts that depend on its value.
-func (r segmentRule) alert(s promql.Scope, condition promql.Expr) Alert {
-	return Alert{
-		Window: r.window.String(), Expr: condition, period: r.window, Slow: true, Dashboard: perSegment,
-		Cause: r.baselineAnnotation(s), Meaning: segmentMeaning,
-	}
-}
-
-func (r segmentRule) description(affected string) string {
-	return "In the last " + r.window.words() + ", " + affected + "of segment {{ $labels.segment }} " + segmentVerb +
-		". That is far more than usual for this segment."
 }
 
 // baselineEnd returns how long ago the baseline ends. The gap of at least a day keeps an incident
@@ -158,14 +113,15 @@ func (r segmentRule) chats(s promql.Scope) promql.Expr {
 	return engagedChats(s).Increase(r.window.window()).Sum(perSegment...)
 }
 
-// baseline returns the earlier numbers of each segment's affected chats, relative to the given chats.
+// baseline returns the earlier rates of each segment.
 // Without history, they are missing or infinite, so no rule fires.
-func (r segmentRule) baseline(s promql.Scope, chats promql.Selector, w promql.Window) promql.Expr {
+func (r segmentRule) baseline(s promql.Scope) promql.Expr {
+	const w = baselineWindow
 	ago := r.baselineEnd().window()
 	// The series of an outcome does not exist before the segment's first chat with that outcome.
 	none := promql.Number(0).Mul(s.Of(collectors.SegmentChats).Now())
 	before := affectedChats(s).Ago(ago).Increase(w).Or(none).Sum(perSegmentRate...)
-	return before.Add(promql.Number(baselinePadding)).DivIgnoring(segmentOutcome, chats.Ago(ago).Increase(w).Sum(perSegment...))
+	return before.Add(promql.Number(baselinePadding)).DivIgnoring(segmentOutcome, engagedChats(s).Ago(ago).Increase(w).Sum(perSegment...))
 }
 
 // baselineAnnotation returns an annotation template that reports the segment's earlier rate.
@@ -195,10 +151,4 @@ func affectedChats(s promql.Scope) promql.Selector {
 
 func engagedChats(s promql.Scope) promql.Selector {
 	return s.Of(collectors.SegmentChats).Not(segmentOutcome, session.Unengaged.String())
-}
-
-// containedChats selects the engaged chats that are not affected.
-func containedChats(s promql.Scope) promql.Selector {
-	outcomes := []string{session.Contained.String(), session.Resolved.String(), session.Transferred.String()}
-	return s.Of(collectors.SegmentChats).Is(segmentOutcome, outcomes...)
 }

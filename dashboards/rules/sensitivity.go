@@ -41,8 +41,13 @@ func (a Adaptive) tolerance() float64 {
 	return 1
 }
 
-// resolveSensitivity returns a copy in which no sensitivity is "auto". An alert whose thresholds a
-// user has tuned keeps the rules that the user tuned it for, unless that user sets a sensitivity.
+// pagesOnlyAboveThreshold reports whether the comparison with usual values stays a warning although the alert is critical.
+func (s Rate) pagesOnlyAboveThreshold() bool {
+	return s.Severity == critical && s.Sensitivity == sensitivityAuto
+}
+
+// resolveSensitivity returns a copy in which the sensitivity "auto" remains only where it differs from both "normal" and "off".
+// An alert whose thresholds a user has tuned keeps the rules that the user tuned it for, unless that user sets a sensitivity.
 func (a Alerts) resolveSensitivity() Alerts {
 	a = maps.Clone(a)
 	specs := alertSpecs()
@@ -51,22 +56,21 @@ func (a Alerts) resolveSensitivity() Alerts {
 		if !ok {
 			continue
 		}
+		// The comparison with usual values replaces a rule that fires under the alert's name, unless the user has configured that rule.
+		older := slices.IndexFunc(specs, func(other alertSpec) bool { return other.name == spec.key })
+		olderConfigured := older >= 0 && a[specs[older].key] != specs[older].defaults
+		rate, _ := s.(Rate)
 		sensitivity := s.adaptive().Sensitivity
-		tuned := isTuned(a[spec.key], spec.defaults)
-		// The comparison with usual values replaces a rule that fires under the alert's name.
-		replaced := slices.IndexFunc(specs, func(other alertSpec) bool { return other.name == spec.key })
-		if replaced >= 0 && a[specs[replaced].key] != specs[replaced].defaults {
-			tuned = true
-		}
 		switch {
-		case sensitivity == sensitivityAuto && tuned:
+		case sensitivity != sensitivityAuto:
+		case olderConfigured || isTuned(a[spec.key], spec.defaults):
 			sensitivity = sensitivityOff
-		case sensitivity == sensitivityAuto:
+		case !rate.pagesOnlyAboveThreshold():
 			sensitivity = sensitivityNormal
 		}
 		a.set(spec.key, "Sensitivity", sensitivity)
-		if replaced >= 0 && sensitivity != sensitivityOff {
-			a.set(specs[replaced].key, "Disabled", true)
+		if older >= 0 && !olderConfigured && sensitivity != sensitivityOff {
+			a.set(specs[older].key, "Disabled", true)
 		}
 	}
 	return a
@@ -78,7 +82,7 @@ func isTuned(s, defaults settings) bool {
 	initial := reflect.ValueOf(defaults)
 	for _, f := range reflect.VisibleFields(current.Type()) {
 		_, common := reflect.TypeFor[Common]().FieldByName(f.Name)
-		if f.Anonymous || common || f.Name == "Sensitivity" || f.Tag.Get("deprecated") != "" {
+		if f.Anonymous || common || f.Name == "Sensitivity" || f.Name == "Chosen" || f.Tag.Get("deprecated") != "" {
 			continue
 		}
 		if !reflect.DeepEqual(current.FieldByIndex(f.Index).Interface(), initial.FieldByIndex(f.Index).Interface()) {

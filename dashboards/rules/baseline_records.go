@@ -1,0 +1,234 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// The numbers in this file trade delay against false alarms, so run "make check-alerts" after you change one.
+
+// usualWindow is a period in which a KPI is compared with its usual value.
+type usualWindow struct {
+	length    Duration
+	step      Duration // a long window reads only one sample per step
+	tolerance float64  // share of the tolerance that applies, because good and bad days even out
+}
+
+var usualWindows = []usualWindow{
+	{length: 20 * minute, tolerance: 1},
+	{length: hour, tolerance: 1},
+	{length: 3 * hour, tolerance: 1},
+	{length: 8 * hour, step: 10 * minute, tolerance: 1},
+	{length: day, step: 30 * minute, tolerance: 0.9},
+	{length: 3 * day, step: hour, tolerance: 0.7},
+	{length: week, step: 2 * hour, tolerance: 0.6},
+}
+
+const (
+	// chanceFactor is the number of standard deviations that chance can explain.
+	chanceFactor = 4
+	// Chance explains more than that in a small sample, so these failures and rating points are always allowed.
+	spareFailures, sparePoints = 3, 5
+	// calmDeviation is the deviation below which a KPI is close to its usual value.
+	calmDeviation = 0.4
+	// wholeWindow is the share of a window in which an alert must have fired before that window can end the alert.
+	// A window that reaches further back would mistake the time before the incident for a recovery.
+	wholeWindow = 0.9
+)
+
+// Series that the alerts' own recording rules write, besides those of [increaseOf].
+var (
+	deviationSeries = baselineSeries("kpi_window:bot_baseline:deviation")
+	firedSeries     = baselineSeries("kpi_window:bot_alert:fired_ratio")
+	sizeSeries      = baselineSeries("kpi:bot_incident:size")
+	ongoingSeries   = baselineSeries("kpi:bot_incident:ongoing")
+)
+
+func baselineSeries(name string) *metric.Def {
+	return &metric.Def{Name: name, Type: metric.TypeGauge, Labels: slices.Concat(alertSeries.Labels, []metric.Label{collectors.BaselineKPI})}
+}
+
+// increaseOf returns the recorded series that holds a counter's increase in each window.
+func increaseOf(counter *metric.Def) *metric.Def {
+	return baselineSeries("kpi_window:" + strings.TrimSuffix(counter.Name, "_total") + ":increase")
+}
+
+// sums holds the queries for the increases of a baseline's counters.
+type sums struct{ observations, observed, expected, variance, tolerance promql.Expr }
+
+func sumsOf(increase func(counter *metric.Def) promql.Expr) sums {
+	return sums{
+		observations: increase(collectors.BaselineObservations),
+		observed:     increase(collectors.BaselineObserved),
+		expected:     increase(collectors.BaselineExpected),
+		variance:     increase(collectors.BaselineVariance),
+		tolerance:    increase(collectors.BaselineTolerance),
+	}
+}
+
+// comparison builds the queries that compare one KPI with its usual value.
+type comparison struct {
+	selection
+	baseline *collectors.Baseline
+}
+
+// forAllBots returns the comparison without an override's matchers. All overrides share the recording rules.
+func (c comparison) forAllBots() comparison {
+	c.scope.BotChannel = nil
+	return c
+}
+
+// subject returns the labels for which the alert fires separately, followed by the given labels.
+func (c comparison) subject(more ...metric.Label) []metric.Label {
+	return slices.Concat(perBot, c.baseline.Per, more)
+}
+
+func (c comparison) isRating() bool { return c.baseline.Scale.Best > c.baseline.Scale.Worst }
+
+// increase returns a counter's increase in a window for each exporter.
+func (c comparison) increase(counter *metric.Def, w usualWindow) promql.Expr {
+	window := w.length.window()
+	if w.step > 0 {
+		window += ":" + w.step.window()
+	}
+	e := c.scope.Of(counter).Is(collectors.BaselineKPI, c.baseline.Name).MeanIncrease(window)
+	if counter == collectors.BaselineTolerance && w.tolerance != 1 {
+		return promql.Number(w.tolerance).Mul(e)
+	}
+	return e
+}
+
+// inlined returns the sums in one window, for queries that cannot read recorded series.
+func (c comparison) inlined(w usualWindow) sums {
+	return sumsOf(func(counter *metric.Def) promql.Expr { return c.increase(counter, w).Sum(c.subject()...) })
+}
+
+// recorded returns the recorded sums in the given windows, or in all windows if none are given.
+func (c comparison) recorded(windows ...Duration) sums {
+	return sumsOf(func(counter *metric.Def) promql.Expr { return c.series(increaseOf(counter), windows...).Each() })
+}
+
+// series selects the KPI's part of a recorded series.
+func (c comparison) series(d *metric.Def, windows ...Duration) promql.Selector {
+	series := c.ruleOutput(d).Is(collectors.BaselineKPI, c.baseline.Name)
+	if len(windows) == 0 {
+		return series
+	}
+	var names []string
+	for _, w := range windows {
+		names = append(names, w.String())
+	}
+	return series.Is(alertWindow, names...)
+}
+
+// fired returns the share of each window in which the given alerts fired. A window in which they did not fire has no result.
+func (c comparison) fired(kind string, names ...string) promql.Expr {
+	return c.series(firedSeries).Is(alertName, names...).Is(alertBaseline, kind).Each()
+}
+
+// duringAlert keeps the windows that began after a rule of the alert started firing.
+func (c comparison) duringAlert(windows promql.Expr, kind string) promql.Expr {
+	return windows.And(c.fired(kind, c.spec.key).Where(">", wholeWindow), c.subject(alertWindow)...)
+}
+
+// excess returns how much worse than expected the observations were in total.
+func (c comparison) excess(s sums) promql.Expr {
+	if c.isRating() {
+		return s.expected.Sub(s.observed)
+	}
+	return s.observed.Sub(s.expected)
+}
+
+func (c comparison) spare() float64 {
+	if c.isRating() {
+		return sparePoints
+	}
+	return spareFailures
+}
+
+// deviation returns the excess as a multiple of what chance and an ordinary bad day can explain.
+func (c comparison) deviation(s sums) promql.Expr {
+	chance := promql.Number(chanceFactor).Squared().Mul(s.variance)
+	return c.excess(s).Div(promql.Number(c.spare()).Add(chance.Add(s.tolerance.Squared()).Func("sqrt")))
+}
+
+func (c comparison) record(d *metric.Def, e promql.Expr, comment string) rule {
+	return rule{Record: d.Name, Expr: mustPromQL(e), Labels: map[string]string{collectors.BaselineKPI.Name: c.baseline.Name}, comment: comment}
+}
+
+// inEachWindow returns the results of a query for all windows, which the label window tells apart.
+func inEachWindow(query func(usualWindow) promql.Expr) promql.Expr {
+	var list []promql.Expr
+	for _, w := range usualWindows {
+		list = append(list, query(w).WithLabel(alertWindow, w.length.String()))
+	}
+	return promql.Union(list...)
+}
+
+// recordSums returns the recording rules behind [comparison.recorded].
+func (c comparison) recordSums() []rule {
+	record := func(counter *metric.Def, comment string) rule {
+		increases := inEachWindow(func(w usualWindow) promql.Expr { return c.increase(counter, w) })
+		return c.record(increaseOf(counter), increases.Sum(c.subject(alertWindow)...), comment)
+	}
+	return []rule{
+		record(collectors.BaselineObservations, "The sample size in each window. Short windows suit busy bots, and long windows small bots."),
+		record(collectors.BaselineObserved, "The observed total: the number of affected chats, messages or calls, or the sum of the ratings."),
+		record(collectors.BaselineExpected, "The usual total for that sample. The exporter learns it for each hour of the week."),
+		record(collectors.BaselineVariance, "The variance that chance causes in the total."),
+		record(collectors.BaselineTolerance, "How much worse the total is on an ordinary bad day. Such days even out in long windows."),
+	}
+}
+
+// recordFired returns the recording rule behind [comparison.fired].
+func (c comparison) recordFired(names ...string) rule {
+	const step = 5 * minute
+	shares := inEachWindow(func(w usualWindow) promql.Expr {
+		steps := c.firing(names...).EachOver("count_over_time", w.length.window()+":"+step.window())
+		return steps.Div(promql.Number(float64(w.length / step)))
+	})
+	r := c.record(firedSeries, shares.Max(c.subject(alertName, alertBaseline, alertWindow)...),
+		"The share of each window in which an alert was firing. A window without the alert has no series.")
+	if len(names) == 1 {
+		r.Labels[alertName.Name] = names[0] // promtool warns about two rules with the same name and labels
+	}
+	return r
+}
+
+// recordOngoing returns a recording rule whose value is 1 while the alert fires and has to continue, and 0 once it can resolve.
+func (c comparison) recordOngoing(hasData, recovered promql.Expr, comment string) rule {
+	firing := c.firing(c.spec.key).Is(alertBaseline, learned).Each()
+	continues := firing.And(hasData, c.subject()...).Unless(c.duringAlert(recovered, learned), c.subject()...)
+	r := c.record(ongoingSeries, continues.Or(promql.Number(0).Mul(firing)).Max(c.subject()...), comment)
+	r.Labels[alertName.Name] = c.spec.key
+	return r
+}
+
+// recordIncident returns the recording rules that say when a KPI is worse than usual, and when it has recovered.
+func (c comparison) recordIncident() (deviationRule, sizeRule, ongoingRule rule) {
+	s := c.recorded()
+	deviation := c.series(deviationSeries).Each()
+	deviationRule = c.record(deviationSeries, c.deviation(s), fmt.Sprintf(
+		"How much worse than usual each window is. Above 1, chance (%v standard deviations, plus %v for small samples)\n"+
+			"and an ordinary bad day cannot explain the difference.", chanceFactor, c.spare()))
+
+	firing := c.firing(c.spec.key).Is(alertBaseline, learned).Each()
+	clearest := deviation.Where(">", calmDeviation).Highest(c.subject()...)
+	size := c.excess(s).Div(s.observations).And(clearest).And(firing, c.subject()...)
+	sizeRule = c.record(sizeSeries, size.Max(c.subject()...),
+		"While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.")
+
+	incidentSize := c.series(sizeSeries).EachOver("avg_over_time", week.window())
+	atWorst := c.excess(s).Add(promql.Number(chanceFactor).Mul(s.variance.Func("sqrt"))).Div(s.observations)
+	recovered := deviation.Where("<", calmDeviation).Unless(atWorst.CompareIgnoring(">=", alertWindow, incidentSize)).
+		And(s.observations.Where(">", 0))
+	ongoingRule = c.recordOngoing(c.recorded(week).observations.Where(">", 0), recovered,
+		"1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window\n"+
+			"since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.")
+	return deviationRule, sizeRule, ongoingRule
+}

@@ -1,0 +1,196 @@
+package rules
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// Shares of a fixed threshold.
+const (
+	nearThreshold  = 0.8 // a rate above this share also crosses the threshold on ordinary days
+	belowThreshold = 0.9 // a rate has recovered if it is certainly below this share
+	widespread     = 0.6 // a rate that falls below this share when each chat's influence is capped comes from very few chats
+)
+
+var (
+	aboveThresholdSeries = baselineSeries("kpi:bot_rate:above_default_threshold")
+	upperBoundSeries     = baselineSeries("kpi:bot_rate:upper_bound")
+)
+
+// highOrUnusual adds a rule that fires if the rate is worse than usual, and a rule for its fixed threshold.
+func (a shareAlert) highOrUnusual(sel selection, s Rate) {
+	if !s.enabled() {
+		a.high(sel, s.Share)
+		return
+	}
+	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
+	threshold := thresholdRule{comparison{sel, a.baseline}, a, s}
+	usual := usualAlert{
+		baseline: a.baseline, causes: a.causes, name: "the " + a.rate,
+		problem: "the " + a.rate + " is {{ $value | humanizePercentage }}, which is unusually high.",
+		facts:   facts{cmp.Or(a.prefix, botChannelPrefix), a.affected},
+		covered: threshold.covered,
+	}
+	rule := Alert{Module: a.module(sel), Meaning: a.meaning, Cause: a.cause.annotation(sel.scope, 3*hour)}
+	if a.manyPerChat {
+		rule.Description = fmt.Sprintf(" The figures leave out the rest of a chat after %d such events.", collectors.MaxFailuresPerChat)
+	}
+	if s.pagesOnlyAboveThreshold() {
+		s.Severity = warning
+	}
+	rule.Settings = s
+	sel.addWorseThanUsual(usual, s.Adaptive, rule)
+	threshold.add()
+}
+
+func (a shareAlert) module(sel selection) string { return moduleOf(sel.ratio(a.kpi, hour, 0)) }
+
+// thresholdRule builds the rule for the fixed threshold of an alert that also compares with usual values.
+// The baseline only refines this rule, so it still fires if the exporter is too old to have one.
+type thresholdRule struct {
+	comparison
+	alert shareAlert
+	rate  Rate
+}
+
+// isDefault reports whether the user has left the threshold and the severity alone.
+func (r thresholdRule) isDefault() bool {
+	return !r.rate.Chosen && !isTuned(r.rate, r.spec.defaults) && r.rate.Severity == r.spec.defaults.common().Severity
+}
+
+// skipsHighBots reports whether the threshold does not apply to a bot whose usual rate is near or above it.
+func (r thresholdRule) skipsHighBots() bool { return r.alert.oftenHigh && r.isDefault() }
+
+// covered returns the windows in which this rule has reported a rate that is worse than usual. If a bot is
+// usually near the threshold, this rule may fire all the time, and must not hide an incident.
+func (r thresholdRule) covered(c comparison) promql.Expr {
+	fired := c.fired(fixed, c.spec.key)
+	if r.skipsHighBots() {
+		return fired
+	}
+	return fired.Unless(r.usuallyNear(c.recorded(day)), c.subject()...)
+}
+
+// usuallyNear has a result if a slightly bad day comes near the threshold, or if the usual rate is not known yet.
+func (r thresholdRule) usuallyNear(s sums) promql.Expr {
+	return s.expected.Add(s.tolerance.Div(promql.Number(2))).Compare(">=", r.share(nearThreshold).Mul(s.observations))
+}
+
+func (r thresholdRule) share(share float64) promql.Expr {
+	return promql.Number(round(share * r.rate.Above))
+}
+
+// exception has a result for the subjects to which the default threshold does not apply.
+func (r thresholdRule) exception(s sums) (e promql.Expr, text string) {
+	switch {
+	case r.skipsHighBots():
+		return r.usuallyNear(s), ", unless the bot's usual rate is near or above that threshold"
+	case r.isDefault() && r.alert.oneUserCanRaise:
+		return s.observed.Compare("<", r.share(widespread).Mul(s.observations)), ", unless very few chats cause it"
+	}
+	return promql.Expr{}, ""
+}
+
+func (r thresholdRule) add() {
+	var windows []string
+	for _, w := range r.rate.Windows {
+		windows = append(windows, w.String())
+	}
+	prefix := cmp.Or(r.alert.prefix, botChannelPrefix)
+	a := Alert{
+		Suffix: fixed, Labels: map[string]string{alertBaseline.Name: fixed}, Module: r.alert.module(r.selection),
+		Expr: r.above(), group: r.baseline.Name, period: slices.Max(r.rate.Windows),
+		Summary:     prefix + "the " + r.alert.rate + " is {{ $value | humanizePercentage }} (threshold {above:percent}).",
+		facts:       prefix + "the " + r.alert.rate + " rose above " + formatPercent(r.rate.Above) + "." + r.currentRates(),
+		Description: r.alert.meaning, Meaning: r.alert.meaning, Cause: r.alert.cause.annotation(r.scope, slices.Min(r.rate.Windows)),
+	}
+	starts, records := r.starts()
+	exception, exceptionText := r.exception(r.recorded(r.rate.Windows...))
+	if exceptionText != "" {
+		starts = starts.Unless(exception, r.subject()...)
+		for _, w := range r.rate.Windows {
+			inlined, _ := r.exception(r.inlined(windowOf(w)))
+			a.Expr = a.Expr.Unless(inlined)
+		}
+	}
+	a.Stateful = starts.Or(r.continues()).Aggregate("group", r.subject()...)
+	a.records = slices.Concat(records, []rule{r.forAllBots().recordUpperBound()})
+	a.Threshold = fmt.Sprintf("the %s among at least {min_count} %s in the last %s is above {above:percent}%s, "+
+		"and then until it is clearly below", r.alert.rate, r.alert.wholes, strings.Join(windows, " or "), exceptionText)
+	r.addAlert(a)
+}
+
+// above returns the rate in the first window in which it is above the threshold.
+func (r thresholdRule) above() promql.Expr {
+	var list []promql.Expr
+	for _, w := range r.rate.Windows {
+		list = append(list, r.alert.above(r.selection, r.rate.Share, w))
+	}
+	return promql.Union(list...)
+}
+
+// starts returns the condition that starts the alert, and the recording rules that it needs. The condition leaves
+// out the incidents that a comparison with usual values has already reported with the same severity.
+func (r thresholdRule) starts() (promql.Expr, []rule) {
+	reported := func(w Duration, names ...string) promql.Expr {
+		return r.firing(names...).Is(alertBaseline, learned).EachOver("present_over_time", w.window())
+	}
+	switch {
+	case r.rate.pagesOnlyAboveThreshold():
+		return r.above(), nil
+	case r.isDefault():
+		all := thresholdRule{r.forAllBots(), r.alert, r.rate}
+		record := all.record(aboveThresholdSeries, all.above(), fmt.Sprintf(
+			"The %s, if it is above %s in a window that has enough %s and whose latest part shows no recovery.",
+			r.alert.rate, formatPercent(r.rate.Above), r.alert.wholes))
+		known := reported(slices.Max(r.rate.Windows), append([]string{r.spec.key}, r.alert.causes...)...)
+		return r.series(aboveThresholdSeries).Each().Unless(known, r.subject()...), []rule{record}
+	}
+	var list []promql.Expr
+	for _, w := range r.rate.Windows {
+		list = append(list, r.alert.above(r.selection, r.rate.Share, w).Unless(reported(w, r.spec.key), r.subject()...))
+	}
+	return promql.Union(list...), nil
+}
+
+// continues returns the condition that keeps the alert firing, so that a rate near the threshold notifies only once.
+func (r thresholdRule) continues() promql.Expr {
+	e := r.series(upperBoundSeries).Each().Where(">", r.rate.Above)
+	if r.skipsHighBots() {
+		lastWeek := r.recorded(week)
+		return e.Unless(lastWeek.expected.Compare(">", r.share(nearThreshold).Mul(lastWeek.observations)), r.subject()...)
+	}
+	return e
+}
+
+// recordUpperBound returns the recording rule for the highest rate that is plausible while the fixed threshold fires.
+func (c comparison) recordUpperBound() rule {
+	const deviations = 3
+	s := c.recorded()
+	lastWeek := c.recorded(week)
+	chance := promql.Number(deviations).Mul(s.observed.Add(promql.Number(deviations)).Func("sqrt"))
+	bounds := lastWeek.observed.Div(lastWeek.observations).Or(s.observed.Add(chance).Div(s.observations).Div(promql.Number(belowThreshold)))
+	firing := c.firing(c.spec.key).Is(alertBaseline, fixed).Each()
+	e := c.duringAlert(bounds, fixed).Or(firing).And(firing, c.subject()...).And(lastWeek.observations.Where(">", 0), c.subject()...)
+	return c.record(upperBoundSeries, e.Min(c.subject()...), fmt.Sprintf(
+		"While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.\n"+
+			"Windows of less than a week get a margin of %d standard deviations and %s.", deviations, formatPercent(1-belowThreshold)))
+}
+
+// currentRates returns a template with a sentence about each of the threshold's windows.
+func (r thresholdRule) currentRates() string {
+	scope := printfScope(r.scope, r.subject()...)
+	arguments := labelArguments(r.subject())
+	var text strings.Builder
+	for _, w := range r.rate.Windows {
+		affected := queriedValue(scope.Count(r.alert.kpi.Numerator, w.window(), ""), arguments, countFormat)
+		text.WriteString(withQuery(scope.Count(r.alert.kpi.Denominator, w.window(), "").Where(">", 0), arguments))
+		fmt.Fprintf(&text, " In the last %s, %s of {{ . | first | value | %s }} %s.{{ end }}", w.words(), affected, countFormat, r.alert.affected)
+	}
+	return text.String()
+}
