@@ -18,12 +18,10 @@ rules:
   budgets: [] # LLM budgets per calendar month, such as [{bot: shop, amount: 500, currency: USD}].
   alerts:
     # Users ask for a human agent in a high percentage of chats.
-    # Fires as warning if the chat handover rate in the last 1h is above 30%. That period must have at least 50 chats.
-    # Fires as warning if the chat handover rate in the last 1d is above 30%. That period must have at least 50 chats. The alert resolves early if the rate in the last 6h is no longer above the threshold.
-    # Fires as warning if the chat handover rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected chats.
-    # Fires as warning if the chat handover rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected chats.
-    # Fires as warning if the chat handover rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected chats. The rule skips a bot with at least 2000 chats in that time.
-    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
+    # Fires as warning if the chat handover rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot's usual rate is near or above that threshold, and then until it is clearly below.
+    # Fires as warning if the sensitivity of BotHandoverRateHigh is off and the chat handover rate in the last 1h is above 30%. That period must have at least 50 chats.
+    # Fires as warning if the sensitivity of BotHandoverRateHigh is off and the chat handover rate in the last 1d is above 30%. That period must have at least 50 chats. The alert resolves early if the rate in the last 6h is no longer above the threshold.
     BotHandoverRateHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -42,8 +40,8 @@ rules:
       factor: 1.5 # Threshold, as a multiple of the previous week's rate.
       points: 0.05 # Margin added to the threshold, from 0 to 1 (0.05 means 5 percentage points).
       min_count: 200 # Minimum sample size, both in the window and in the previous week.
-    # Users ask for a human agent far less often than at the same time yesterday and last week. The handover feature may be broken.
-    # Fires as warning if the percentage of chats with a handover request in the last 2h is unusually low. It must be below 33% of the rate at the same time yesterday. If last week's data exists, the rate must also be below 33% of the rate at the same time last week. At least 20 chats must have had a handover request in the same period yesterday. Yesterday's rate must also predict at least 20 such chats today.
+    # Users ask for a human agent far less often than usual. The handover feature may be broken.
+    # Fires as warning if the chat handover rate is clearly below 33% of its usual value, and then until it is above half of that value.
     BotHandoverFell:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -102,11 +100,9 @@ rules:
       above: 10s # Threshold for the quantile, as a duration.
       min_count: 30 # Minimum number of observations in the window.
     # A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
-    # Fires as warning if the fallback rate in the last 1h is above 20%. That period must have at least 100 bot messages.
-    # Fires as warning if the fallback rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected bot messages.
-    # Fires as warning if the fallback rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected bot messages.
-    # Fires as warning if the fallback rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected bot messages. The rule skips a bot with at least 2000 bot messages in that time.
-    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
+    # Fires as warning if the fallback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
+    # Fires as warning if the sensitivity of BotFallbackRateHigh is off and the fallback rate in the last 1h is above 20%. That period must have at least 100 bot messages.
     BotFallbackRateHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -116,11 +112,9 @@ rules:
       min_count: 100 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.
-    # Fires as warning if the abandonment rate in the last 6h is above 30%. That period must have at least 60 engaged chats. The alert resolves early if the rate in the last 90m is no longer above the threshold.
-    # Fires as warning if the abandonment rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected engaged chats.
-    # Fires as warning if the abandonment rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected engaged chats.
-    # Fires as warning if the abandonment rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected engaged chats. The rule skips a bot with at least 2000 engaged chats in that time.
-    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
+    # Fires as warning if the abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
+    # Fires as warning if the sensitivity of BotChatsAbandoned is off and the abandonment rate in the last 6h is above 30%. That period must have at least 60 engaged chats. The alert resolves early if the rate in the last 90m is no longer above the threshold.
     BotChatsAbandoned:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -130,11 +124,7 @@ rules:
       min_count: 60 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.
-    # Fires as warning if k / (c + 25) is above its usual value × (2.5 + 80/k), where k is the number of a segment's escalated chats in the last 30m, and c is the number of its contained, resolved and transferred chats. The same applies to abandoned chats. There must be at least 20 affected chats, and a usual value below 0.05 counts as 0.05.
-    # Fires as warning if k / (c + 25) is above its usual value × (2.5 + 80/k), where k is the number of a segment's escalated chats in the last 2h, and c is the number of its contained, resolved and transferred chats. The same applies to abandoned chats. There must be at least 20 affected chats, and a usual value below 0.05 counts as 0.05.
-    # Fires as warning if k / (c + 25) is above its usual value × (2.5 + 80/k), where k is the number of a segment's escalated chats in the last 8h, and c is the number of its contained, resolved and transferred chats. The same applies to abandoned chats. There must be at least 20 affected chats, and a usual value below 0.05 counts as 0.05.
-    # Fires as warning if k / (c + 25) is above its usual value × (2.2 + 80/k), where k is the number of a segment's escalated chats in the last 3d, and c is the number of its contained, resolved and transferred chats. The same applies to abandoned chats. There must be at least 20 affected chats, and a usual value below 0.05 counts as 0.05.
-    # Fires as warning if any other rule of this alert fires. It then keeps firing until the last 1d had at most 2 times as many affected chats as the same period last week.
+    # Fires as warning if a segment's escalation or abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
     # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 1h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
     # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 12h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
     # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 3d is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 3d ago, with 3 affected chats added.
@@ -147,11 +137,9 @@ rules:
       margin: 0.15 # Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%.
       min_count: 9 # Minimum number of affected chats. A higher value raises the threshold for small samples.
     # A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
-    # Fires as warning if the negative feedback rate in the last 1d is above 40%. That period must have at least 100 feedback ratings. The alert resolves early if the rate in the last 6h is no longer above the threshold.
-    # Fires as warning if the negative feedback rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected feedback ratings.
-    # Fires as warning if the negative feedback rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected feedback ratings.
-    # Fires as warning if the negative feedback rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected feedback ratings. The rule skips a bot with at least 2000 feedback ratings in that time.
-    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
+    # Fires as warning if the negative feedback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
+    # Fires as warning if the sensitivity of BotNegativeFeedbackHigh is off and the negative feedback rate in the last 1d is above 40%. That period must have at least 100 feedback ratings. The alert resolves early if the rate in the last 6h is no longer above the threshold.
     BotNegativeFeedbackHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -170,10 +158,8 @@ rules:
       below: 3.5 # Threshold for the average rating, from 1 to 5.
       min_count: 50 # Minimum number of CSAT ratings in the window.
     # The average rating in customer satisfaction (CSAT) surveys is lower than usual.
-    # Fires as warning if the average of the n CSAT ratings in the last 30m is more than √(0.11 + 36/n) points below its usual value.
-    # Fires as warning if the average of the n CSAT ratings in the last 3h is more than √(0.11 + 28/n) points below its usual value.
-    # Fires as warning if the average of the n CSAT ratings in the last 1d is more than √(0.04 + 23/n) points below its usual value. The rule skips a bot with at least 2000 ratings in that time.
-    # Fires as warning if any other rule of this alert fires. It then keeps firing until the average in the last 3h is at most 0.2 points below last week's.
+    # Fires as warning if the average CSAT rating is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before. Each period must have at least 200 ratings.
     # Fires as warning if the sensitivity of BotCSATDropped is off and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before. Each period must have at least 200 ratings.
     BotCSATDropped:
       disabled: false # Set to true to turn the alert off.
@@ -216,12 +202,10 @@ rules:
       mute_days: [] # Dates on which the alert does not fire, such as 2026-04-06, or 12-25 for every year.
       time_zone: UTC # IANA time zone for mute_days, such as Europe/Rome.
     # A high percentage of the bot's LLM calls fail.
-    # Fires as warning if the LLM error rate in the last 15m is above 10%. That period must have at least 50 LLM calls.
-    # Fires as warning if the LLM error rate in the last 6h is above 10%. That period must have at least 50 LLM calls. The alert resolves early if the rate in the last 90m is no longer above the threshold.
-    # Fires as warning if the LLM error rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected LLM calls.
-    # Fires as warning if the LLM error rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected LLM calls. The rule resolves early after an hour with more than 30 calls and an error rate below 4%.
-    # Fires as warning if the LLM error rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected LLM calls. The rule skips a bot with at least 500 LLM calls in that time.
-    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
+    # Fires as warning if the LLM error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
+    # Fires as warning if the sensitivity of BotModelErrorsHigh is off and the LLM error rate in the last 15m is above 10%. That period must have at least 50 LLM calls.
+    # Fires as warning if the sensitivity of BotModelErrorsHigh is off and the LLM error rate in the last 6h is above 10%. That period must have at least 50 LLM calls. The alert resolves early if the rate in the last 90m is no longer above the threshold.
     BotModelErrorsHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -242,11 +226,9 @@ rules:
       above: 5 # Amount of money added to the threshold. If factor is 0, this amount is the threshold.
       min_count: 100 # Minimum number of LLM calls in the window.
     # A high percentage of the calls to one tool fail.
-    # Fires as warning if the tool error rate in the last 1h is above 20%. That period must have at least 40 calls to the tool.
-    # Fires as warning if the tool error rate in the last 30m is above its usual value × (1.6 + 40/k), where k is the number of affected calls to the tool.
-    # Fires as warning if the tool error rate in the last 3h is above its usual value × (1.6 + 32/k), where k is the number of affected calls to the tool. The rule resolves early after an hour with more than 30 calls and an error rate below 4%.
-    # Fires as warning if the tool error rate in the last 1d is above its usual value × (1.6 + 24/k), where k is the number of affected calls to the tool. The rule skips a bot with at least 500 calls to the tool in that time.
-    # Fires as warning if any other rule of this alert fires. It then keeps firing until the rate in the last 3h is at most 1.3 times the rate at this time last week.
+    # Fires as warning if the tool error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is clearly below.
+    # Fires as warning if the sensitivity of BotToolErrorsHigh is off and the tool error rate in the last 1h is above 20%. That period must have at least 40 calls to the tool.
     BotToolErrorsHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.

@@ -3,6 +3,7 @@ groups:
   - name: bot-chats.alerts
     interval: 1m
     rules:
+      # Fires if the bot has not responded for 10m.
       - alert: BotSilent
         expr: |-
           sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
@@ -19,6 +20,7 @@ groups:
           description: 'In the last 10 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 10 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
+      # Fires if the bot has not responded for 45m.
       - alert: BotSilent
         expr: |-
           sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
@@ -35,6 +37,7 @@ groups:
           description: 'In the last 45 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 45 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
+      # Fires if the bot has not responded for 1d.
       - alert: BotSilent
         expr: |-
           sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
@@ -51,6 +54,7 @@ groups:
           description: 'In the last day, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 1 day, although users sent {{ $value | printf "%.0f" }} messages.'
+      # Fires if the p90 response time in the last 10m is above 10s.
       - alert: BotAnswersSlow
         expr: |-
           histogram_quantile(0.9, sum by (job, bot, channel, le) (increase(bot_response_seconds_bucket{sender="bot"}[10m]))) > 10
@@ -65,108 +69,335 @@ groups:
           description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses. To find out what the affected chats have in common, run: bot-exporter why BotAnswersSlow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
+  - name: bot-chats.alerts.fallback
+    interval: 1m
+    rules:
+      # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+      - record: kpi_window:bot_baseline_observations:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: fallback
+      # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+      - record: kpi_window:bot_baseline_observed:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: fallback
+      # The usual total for that sample. The exporter learns it for each hour of the week.
+      - record: kpi_window:bot_baseline_expected:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: fallback
+      # The variance that chance causes in the total.
+      - record: kpi_window:bot_baseline_variance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: fallback
+      # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+      - record: kpi_window:bot_baseline_tolerance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: fallback
+      # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+      # and an ordinary bad day cannot explain the difference.
+      - record: kpi_window:bot_baseline:deviation
+        expr: |-
+          (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
+          - kpi_window:bot_baseline_expected:increase{kpi="fallback"})
+          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="fallback"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="fallback"} ^ 2))
+        labels:
+          kpi: fallback
+      # The share of each window in which an alert was firing. A window without the alert has no series.
+      - record: kpi_window:bot_alert:fired_ratio
+        expr: |-
+          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+        labels:
+          kpi: fallback
+      # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+      - record: kpi:bot_incident:size
+        expr: |-
+          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="fallback"}
+          - kpi_window:bot_baseline_expected:increase{kpi="fallback"})
+          / kpi_window:bot_baseline_observations:increase{kpi="fallback"}
+          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="fallback"} > 0.4)
+          and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"})
+        labels:
+          kpi: fallback
+      # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      - record: kpi:bot_incident:ongoing
+        expr: |-
+          max by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"} > 0
+          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="fallback"} < 0.4
+          unless (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
+          - kpi_window:bot_baseline_expected:increase{kpi="fallback"}
+          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="fallback"}))
+          / kpi_window:bot_baseline_observations:increase{kpi="fallback"}
+          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+          and kpi_window:bot_baseline_observations:increase{kpi="fallback"} > 0
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9)
+          or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"})
+        labels:
+          alertname: BotFallbackRateHigh
+          kpi: fallback
+      # Fires if the fallback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotFallbackRateHigh
+        expr: |-
+          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="fallback"} > 1
+          unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"}
+          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="fallback",window="1d"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="fallback",window="1d"} / 2
+          >= 0.16 * kpi_window:bot_baseline_observations:increase{kpi="fallback",window="1d"})
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotModelErrorsHigh",baseline="learned"}
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
+          or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1)
+        for: 1m
+        keep_firing_for: 10m
+        labels:
+          baseline: learned
+          module: chats
+          severity: warning
+        annotations:
+          dashboard_url: |-
+            http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+          description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+          summary: |-
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+      # The fallback rate, if it is above 20% in a window that has enough bot messages and whose latest part shows no recovery.
+      - record: kpi:bot_rate:above_default_threshold
         expr: |-
           sum by (job, bot, channel) (increase(bot_fallbacks_total[1h]))
           / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
           and sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
+        labels:
+          kpi: fallback
+      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
+      # Windows of less than a week get a margin of 3 standard deviations and 10%.
+      - record: kpi:bot_rate:upper_bound
+        expr: |-
+          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="fallback",window="7d"}
+          / kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"}
+          or (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
+          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="fallback"} + 3))
+          / kpi_window:bot_baseline_observations:increase{kpi="fallback"} / 0.9)
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
+          or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"})
+          and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"} > 0)
+        labels:
+          kpi: fallback
+      # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
+      - alert: BotFallbackRateHigh
+        expr: |-
+          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="fallback"}
+          unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
+          unless on (job, bot, channel) kpi_window:bot_baseline_observed:increase{kpi="fallback",window="1h"}
+          < 0.12 * kpi_window:bot_baseline_observations:increase{kpi="fallback",window="1h"}
+          or kpi:bot_rate:upper_bound{kpi="fallback"} > 0.2)
         for: 10m
         keep_firing_for: 10m
         labels:
+          baseline: fixed
           module: chats
           severity: warning
-          window: 1h
         annotations:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last hour (threshold 20%).'
-      - alert: BotFallbackRateHigh
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[1h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
+  - name: bot-chats.alerts.abandonment
+    interval: 1m
+    rules:
+      # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+      - record: kpi_window:bot_baseline_observations:increase
         expr: |-
-          sum by (job, bot, channel) (increase(bot_fallbacks_total[30m]))
-          / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[30m]))
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[2h:5m])) + 2.6)
-          / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[2h:5m])) + 20)
-          and group by (job, bot, channel) (bot_messages_total offset 150m))[150m:30m] offset 166h)
-          or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
-          * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[30m])) >= 5))
-        for: 1m
-        keep_firing_for: 10m
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
         labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 30m
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-      - alert: BotFallbackRateHigh
+          kpi: abandonment
+      # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+      - record: kpi_window:bot_baseline_observed:increase
         expr: |-
-          sum by (job, bot, channel) (increase(bot_fallbacks_total[3h]))
-          / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[3h]))
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[6h:15m])) + 2.6)
-          / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[6h:15m])) + 20)
-          and group by (job, bot, channel) (bot_messages_total offset 9h))[5h:1h] offset 164h)
-          or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
-          * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[3h])) >= 5))
-        for: 1m
-        keep_firing_for: 1h
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
         labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 3h
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-      - alert: BotFallbackRateHigh
+          kpi: abandonment
+      # The usual total for that sample. The exporter learns it for each hour of the week.
+      - record: kpi_window:bot_baseline_expected:increase
         expr: |-
-          sum by (job, bot, channel) (increase(bot_fallbacks_total[1d]))
-          / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1d])) < 2000)
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[2d:2h])) + 2.6)
-          / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[2d:2h])) + 20)
-          and group by (job, bot, channel) (bot_messages_total offset 3d))[30h:6h] offset 6d)
-          or 0.13 * group by (job, bot, channel) (bot_messages_total offset 1d), 0.03)
-          * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[1d])) >= 5))
-        for: 1m
-        keep_firing_for: 4h
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
         labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 1d
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-      - alert: BotFallbackRateHigh
+          kpi: abandonment
+      # The variance that chance causes in the total.
+      - record: kpi_window:bot_baseline_variance:increase
         expr: |-
-          group by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",window!="now"})
-          or group by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",window="now"})
-          and sum by (job, bot, channel) (increase(bot_fallbacks_total[3h]))
-          / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[3h]))
-          > 1.3 * clamp_min(sum by (job, bot, channel) (increase(bot_fallbacks_total[6h] offset 165h))
-          / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[6h] offset 165h)), 0.03)
-        keep_firing_for: 10m
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
         labels:
-          module: chats
-          severity: warning
-          window: now
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotFallbackRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-          description: |-
-            A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.{{ with query (printf `sum(increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))
-            / (sum(increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[7d:1h] offset 1d)) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotFallbackRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))
-            / (sum(increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[%[4]s])) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
+          kpi: abandonment
+      # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+      - record: kpi_window:bot_baseline_tolerance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: abandonment
+      # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+      # and an ordinary bad day cannot explain the difference.
+      - record: kpi_window:bot_baseline:deviation
+        expr: |-
+          (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
+          - kpi_window:bot_baseline_expected:increase{kpi="abandonment"})
+          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="abandonment"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="abandonment"} ^ 2))
+        labels:
+          kpi: abandonment
+      # The share of each window in which an alert was firing. A window without the alert has no series.
+      - record: kpi_window:bot_alert:fired_ratio
+        expr: |-
+          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+        labels:
+          kpi: abandonment
+      # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+      - record: kpi:bot_incident:size
+        expr: |-
+          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
+          - kpi_window:bot_baseline_expected:increase{kpi="abandonment"})
+          / kpi_window:bot_baseline_observations:increase{kpi="abandonment"}
+          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="abandonment"} > 0.4)
+          and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"})
+        labels:
+          kpi: abandonment
+      # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      - record: kpi:bot_incident:ongoing
+        expr: |-
+          max by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"} > 0
+          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="abandonment"} < 0.4
+          unless (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
+          - kpi_window:bot_baseline_expected:increase{kpi="abandonment"}
+          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="abandonment"}))
+          / kpi_window:bot_baseline_observations:increase{kpi="abandonment"}
+          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+          and kpi_window:bot_baseline_observations:increase{kpi="abandonment"} > 0
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9)
+          or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"})
+        labels:
+          alertname: BotChatsAbandoned
+          kpi: abandonment
+      # Fires if the abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotChatsAbandoned
+        expr: |-
+          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="abandonment"} > 1
+          unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"}
+          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="abandonment",window="1d"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="abandonment",window="1d"} / 2
+          >= 0.24 * kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="1d"})
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotModelErrorsHigh",baseline="learned"}
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
+          or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1)
+        for: 1m
+        keep_firing_for: 10m
+        labels:
+          baseline: learned
+          module: chats
+          severity: warning
+        annotations:
+          dashboard_url: |-
+            http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+          description: |-
+            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))
+            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d))
+            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+          summary: |-
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+      # The abandonment rate, if it is above 30% in a window that has enough engaged chats and whose latest part shows no recovery.
+      - record: kpi:bot_rate:above_default_threshold
         expr: |-
           sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
           / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) > 0.3
@@ -174,113 +405,40 @@ groups:
           / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) > 0.3
           and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) >= 15
           and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60
+        labels:
+          kpi: abandonment
+      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
+      # Windows of less than a week get a margin of 3 standard deviations and 10%.
+      - record: kpi:bot_rate:upper_bound
+        expr: |-
+          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="abandonment",window="7d"}
+          / kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"}
+          or (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
+          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="abandonment"} + 3))
+          / kpi_window:bot_baseline_observations:increase{kpi="abandonment"} / 0.9)
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
+          or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"})
+          and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"} > 0)
+        labels:
+          kpi: abandonment
+      # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
+      - alert: BotChatsAbandoned
+        expr: |-
+          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="abandonment"}
+          unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+          or kpi:bot_rate:upper_bound{kpi="abandonment"} > 0.3)
         for: 15m
         keep_firing_for: 10m
         labels:
+          baseline: fixed
           module: chats
           severity: warning
-          window: 6h
         annotations:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: |-
-            In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback. The rate over the last 90 minutes shows no recovery.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h]))
+            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h]))
             - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h] offset 1d))
             or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 6 hours (threshold 30%).'
-      - alert: BotChatsAbandoned
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m]))
-          / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[30m]))
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[2h:5m])) + 3.8)
-          / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2h:5m])) + 20)
-          and group by (job, bot, channel) (bot_chats_outcome_total offset 150m))[150m:30m] offset 166h)
-          or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
-          * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m])) >= 5))
-        for: 1m
-        keep_firing_for: 10m
-        labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 30m
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: |-
-            In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m]))
-            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m] offset 1d))
-            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-      - alert: BotChatsAbandoned
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h]))
-          / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[3h]))
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h:15m])) + 3.8)
-          / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h:15m])) + 20)
-          and group by (job, bot, channel) (bot_chats_outcome_total offset 9h))[5h:1h] offset 164h)
-          or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
-          * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h])) >= 5))
-        for: 1m
-        keep_firing_for: 1h
-        labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 3h
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: |-
-            In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))
-            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d))
-            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-      - alert: BotChatsAbandoned
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d]))
-          / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[1d])) < 2000)
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[2d:2h])) + 3.8)
-          / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2d:2h])) + 20)
-          and group by (job, bot, channel) (bot_chats_outcome_total offset 3d))[30h:6h] offset 6d)
-          or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total offset 1d), 0.03)
-          * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d])) >= 5))
-        for: 1m
-        keep_firing_for: 4h
-        labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 1d
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: |-
-            In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d]))
-            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d] offset 1d))
-            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-      - alert: BotChatsAbandoned
-        expr: |-
-          group by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",window!="now"})
-          or group by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",window="now"})
-          and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h]))
-          / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[3h]))
-          > 1.3 * clamp_min(sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h] offset 165h))
-          / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h] offset 165h)), 0.03)
-        keep_firing_for: 10m
-        labels:
-          module: chats
-          severity: warning
-          window: now
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotChatsAbandoned",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-          description: |-
-            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `sum(increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[7d:1h] offset 1d))
-            / (sum(increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[7d:1h] offset 1d)) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))
-            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d))
-            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotChatsAbandoned",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[%[4]s]))
-            / (sum(increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[%[4]s])) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[6h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last 6 hours, {{ with query (printf `sum(increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[6h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'

@@ -10,6 +10,7 @@ groups:
   - name: bot-exporter.alerts
     interval: 1m
     rules:
+      # Fires if none of a job's exporters could be scraped for most of the last 10m.
       - alert: BotExporterDown
         expr: |-
           group by (job) (last_over_time(bot_exporter_ready[1d] offset 10m))
@@ -24,6 +25,7 @@ groups:
           description: Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
           summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
+      # Fires if none of a job's exporters is ready.
       - alert: BotExporterNotReady
         expr: max by (job, partition) (max_over_time(bot_exporter_ready[5m])) == 0
         for: 10m
@@ -35,6 +37,7 @@ groups:
           description: Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
           summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
+      # Fires if none of a job's standalone receivers could be scraped for most of the last 10m.
       - alert: BotReceiverDown
         expr: |-
           group by (job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
@@ -51,6 +54,7 @@ groups:
           description: Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
+      # Fires if the embedded NATS server has used more than 80% of its storage.
       - alert: BotReceiverDown
         expr: last_over_time(bot_exporter_embedded_storage_usage_ratio[5m]) > 0.8
         for: 5m
@@ -63,6 +67,7 @@ groups:
           description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and rejects new events when it is full.'
+      # Fires if at least one of the configured partitions has no ready exporter.
       - alert: BotPartitionMissing
         expr: |-
           max by (job) (last_over_time(bot_exporter_partitions[5m]))
@@ -76,6 +81,7 @@ groups:
           description: The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
           summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
+      # Fires if the exporters of a job report different numbers of partitions.
       - alert: BotPartitionsMixed
         expr: |-
           max by (job) (last_over_time(bot_exporter_partitions[5m]))
@@ -89,6 +95,7 @@ groups:
           description: The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
           summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
+      # Fires if more than 0 events arrived in the wrong partition in the last 1h.
       - alert: BotEventsMisplaced
         expr: sum by (job) (increase(bot_exporter_misplaced_events_total[1h])) > 0
         labels:
@@ -99,6 +106,7 @@ groups:
           description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
           summary: 'Job {{ $labels.job }}: events arrived in the wrong partition (about {{ $value | printf "%.0f" }} in the last hour), so users may be counted twice.'
+      # Fires if two or more exporters have the same target labels apart from `instance` and `pod`.
       - alert: BotCountedTwice
         expr: count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
         for: 5m
@@ -110,6 +118,7 @@ groups:
           description: Job {{ $labels.job }} has {{ $value }} exporters whose target labels differ only in instance or pod, so they appear to read the same stream. To count each event once, set replica_labels and regenerate the rules and dashboards.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
           summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
+      # Fires if the timestamp of the first event that an exporter counted changed in the last 1d.
       - alert: BotCountedAnew
         expr: |-
           max_over_time((bot_exporter_first_event_timestamp_seconds > 0)[1d:1m])
@@ -122,6 +131,7 @@ groups:
           description: In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
+      # Fires if an exporter reports that the NATS stream no longer matches its saved position.
       - alert: BotStreamIdentityBroken
         expr: max by (job, field) (last_over_time(bot_exporter_stream_mismatch[5m])) > 0
         for: 1m
@@ -133,6 +143,7 @@ groups:
           description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
           summary: 'Job {{ $labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
+      # Fires if NATS lost more than 0 messages in the last 1h.
       - alert: BotBrokerLostMessages
         expr: sum by (job) (increase(bot_exporter_broker_lost_messages_total[1h])) > 0
         labels:
@@ -143,6 +154,7 @@ groups:
           description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
           summary: 'Job {{ $labels.job }}: the NATS server lost its newest messages (about {{ $value | printf "%.0f" }} in the last hour), so KPIs may be too low.'
+      # Fires if the backlog is above 10000 messages.
       - alert: BotExporterLagging
         expr: |-
           last_over_time(bot_exporter_lag_messages[5m]) > 10000
@@ -156,6 +168,7 @@ groups:
           description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is behind the NATS stream (message backlog {{ $value | humanize }}): KPIs are out of date.'
+      # Fires if the exporter last saved its counters to disk more than 5m ago.
       - alert: BotCheckpointStale
         expr: last_over_time(bot_exporter_checkpoint_age_seconds[5m]) > 300
         for: 5m
@@ -167,6 +180,7 @@ groups:
           description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the last checkpoint is {{ $value | humanizeDuration }} old (threshold 5 minutes).'
+      # Fires if replicas report different hashes of their state at the same position in the stream.
       - alert: BotReplicasDiverged
         expr: |-
           min by (job, basis) (max by (job, basis, slot) (bot_exporter_state_digest_sequence)
@@ -180,6 +194,7 @@ groups:
           description: Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
           summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
+      # Fires if the last configuration reload failed.
       - alert: BotConfigReloadFailed
         expr: last_over_time(bot_exporter_config_last_reload_successful[5m]) == 0
         for: 5m
@@ -191,6 +206,7 @@ groups:
           description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} failed to reload its configuration file: the next restart may fail.'
+      # Fires if the clocks of the NATS server and the exporter differ by more than 1m.
       - alert: BotBrokerClockOff
         expr: abs(last_over_time(bot_exporter_broker_clock_offset_seconds[5m])) > 60
         for: 10m
@@ -202,6 +218,7 @@ groups:
           description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: its clock and the NATS server''s clock differ by {{ $value | humanizeDuration }} (threshold 1 minute).'
+      # Fires if the NATS server's clock was ahead and has been set back.
       - alert: BotBrokerClockOff
         expr: last_over_time(bot_exporter_clock_stalled_until_timestamp_seconds[5m]) > time() + 60
         labels:
@@ -213,6 +230,7 @@ groups:
           description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: no chats will close until {{ $value | humanizeTimestamp }}, because the NATS server''s clock was ahead.'
+      # Fires if an exporter reports that the stream does not store the expected subjects, or fails to copy messages from another stream.
       - alert: BotStreamUnread
         expr: max by (job, setting) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin"}[5m])) > 0
         for: 5m
@@ -224,6 +242,7 @@ groups:
           description: The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
           summary: 'Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
+      # Fires if the number of KPI series is above 90% of the limit in `limits.series`.
       - alert: BotSeriesNearLimit
         expr: last_over_time(bot_exporter_series[5m]) / last_over_time(bot_exporter_series_limit[5m]) > 0.9
         for: 15m
@@ -235,6 +254,7 @@ groups:
           description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the KPI metrics use {{ $value | printf "%.2g" | humanizePercentage }} of the series limit (threshold 90%).'
+      # Fires if the oldest span that no receiver has processed was stored more than 2m ago.
       - alert: BotReceiverLagging
         expr: max by (job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120
         for: 10m
@@ -249,6 +269,7 @@ groups:
   - name: bot-exporter.alerts.2
     interval: 1m
     rules:
+      # Fires if a job's receivers lost more than 0 spans in the last 1h.
       - alert: BotReceiverLostSpans
         expr: |-
           sum by (job) (sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0

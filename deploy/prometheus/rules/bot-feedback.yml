@@ -1,9 +1,148 @@
 # Generated from the metric definitions; do not edit. To change thresholds, see ../README.md.
 groups:
-  - name: bot-feedback.alerts
+  - name: bot-feedback.alerts.negative_feedback
     interval: 1m
     rules:
+      # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+      - record: kpi_window:bot_baseline_observations:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: negative_feedback
+      # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+      - record: kpi_window:bot_baseline_observed:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: negative_feedback
+      # The usual total for that sample. The exporter learns it for each hour of the week.
+      - record: kpi_window:bot_baseline_expected:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: negative_feedback
+      # The variance that chance causes in the total.
+      - record: kpi_window:bot_baseline_variance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: negative_feedback
+      # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+      - record: kpi_window:bot_baseline_tolerance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: negative_feedback
+      # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+      # and an ordinary bad day cannot explain the difference.
+      - record: kpi_window:bot_baseline:deviation
+        expr: |-
+          (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
+          - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"})
+          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="negative_feedback"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="negative_feedback"} ^ 2))
+        labels:
+          kpi: negative_feedback
+      # The share of each window in which an alert was firing. A window without the alert has no series.
+      - record: kpi_window:bot_alert:fired_ratio
+        expr: |-
+          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+        labels:
+          kpi: negative_feedback
+      # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+      - record: kpi:bot_incident:size
+        expr: |-
+          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
+          - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"})
+          / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"}
+          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="negative_feedback"} > 0.4)
+          and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"})
+        labels:
+          kpi: negative_feedback
+      # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      - record: kpi:bot_incident:ongoing
+        expr: |-
+          max by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"} > 0
+          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="negative_feedback"} < 0.4
+          unless (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
+          - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"}
+          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="negative_feedback"}))
+          / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"}
+          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+          and kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"} > 0
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9)
+          or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"})
+        labels:
+          alertname: BotNegativeFeedbackHigh
+          kpi: negative_feedback
+      # Fires if the negative feedback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotNegativeFeedbackHigh
+        expr: |-
+          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="negative_feedback"} > 1
+          unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
+          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="negative_feedback",window="1d"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="negative_feedback",window="1d"} / 2
+          >= 0.32 * kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="1d"})
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotModelErrorsHigh",baseline="learned"}
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
+          or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1)
+        for: 1m
+        keep_firing_for: 10m
+        labels:
+          baseline: learned
+          module: feedback
+          severity: warning
+        annotations:
+          dashboard_url: |-
+            http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+          summary: |-
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+      # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings and whose latest part shows no recovery.
+      - record: kpi:bot_rate:above_default_threshold
         expr: |-
           sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
           / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
@@ -11,99 +150,39 @@ groups:
           / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
           and sum by (job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
           and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
+        labels:
+          kpi: negative_feedback
+      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
+      # Windows of less than a week get a margin of 3 standard deviations and 10%.
+      - record: kpi:bot_rate:upper_bound
+        expr: |-
+          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="negative_feedback",window="7d"}
+          / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"}
+          or (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
+          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"} + 3))
+          / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"} / 0.9)
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
+          or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"})
+          and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"} > 0)
+        labels:
+          kpi: negative_feedback
+      # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
+      - alert: BotNegativeFeedbackHigh
+        expr: |-
+          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
+          unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
+          unless on (job, bot, channel) kpi_window:bot_baseline_observed:increase{kpi="negative_feedback",window="1d"}
+          < 0.24 * kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="1d"}
+          or kpi:bot_rate:upper_bound{kpi="negative_feedback"} > 0.4)
         for: 30m
         keep_firing_for: 10m
         labels:
+          baseline: fixed
           module: feedback
           severity: warning
-          window: 1d
         annotations:
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). The rate over the last 6 hours shows no recovery. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 40%).'
-      - alert: BotNegativeFeedbackHigh
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[30m]))
-          / sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[30m]))
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[2h:5m])) + 5)
-          / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[2h:5m])) + 20)
-          and group by (job, bot, channel) (bot_feedback_total offset 150m))[150m:30m] offset 166h)
-          or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
-          * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[30m])) >= 5))
-        for: 1m
-        keep_firing_for: 10m
-        labels:
-          baseline: usual
-          module: feedback
-          severity: warning
-          window: 30m
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-      - alert: BotNegativeFeedbackHigh
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[3h]))
-          / sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[3h]))
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[6h:15m])) + 5)
-          / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[6h:15m])) + 20)
-          and group by (job, bot, channel) (bot_feedback_total offset 9h))[5h:1h] offset 164h)
-          or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
-          * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[3h])) >= 5))
-        for: 1m
-        keep_firing_for: 1h
-        labels:
-          baseline: usual
-          module: feedback
-          severity: warning
-          window: 3h
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-      - alert: BotNegativeFeedbackHigh
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[1d]))
-          / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[1d])) < 2000)
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[2d:2h])) + 5)
-          / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[2d:2h])) + 20)
-          and group by (job, bot, channel) (bot_feedback_total offset 3d))[30h:6h] offset 6d)
-          or 0.25 * group by (job, bot, channel) (bot_feedback_total offset 1d), 0.03)
-          * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[1d])) >= 5))
-        for: 1m
-        keep_firing_for: 4h
-        labels:
-          baseline: usual
-          module: feedback
-          severity: warning
-          window: 1d
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-      - alert: BotNegativeFeedbackHigh
-        expr: |-
-          group by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",window!="now"})
-          or group by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",window="now"})
-          and sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[3h]))
-          / sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[3h]))
-          > 1.3 * clamp_min(sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[6h] offset 165h))
-          / sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[6h] offset 165h)), 0.03)
-        keep_firing_for: 10m
-        labels:
-          module: feedback
-          severity: warning
-          window: now
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotNegativeFeedbackHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-          description: |-
-            A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).{{ with query (printf `sum(increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[7d:1h] offset 1d))
-            / (sum(increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[7d:1h] offset 1d)) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotNegativeFeedbackHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[%[4]s]))
-            / (sum(increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[%[4]s])) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(delta(bot_feedback_ratings{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(delta(bot_feedback_ratings{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'

@@ -1,30 +1,156 @@
 # Generated from the metric definitions; do not edit. To change thresholds, see ../README.md.
 groups:
-  - name: bot-llm.alerts
+  - name: bot-llm.alerts.llm_errors
     interval: 1m
     rules:
+      # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+      - record: kpi_window:bot_baseline_observations:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: llm_errors
+      # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+      - record: kpi_window:bot_baseline_observed:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: llm_errors
+      # The usual total for that sample. The exporter learns it for each hour of the week.
+      - record: kpi_window:bot_baseline_expected:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: llm_errors
+      # The variance that chance causes in the total.
+      - record: kpi_window:bot_baseline_variance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: llm_errors
+      # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+      - record: kpi_window:bot_baseline_tolerance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: llm_errors
+      # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+      # and an ordinary bad day cannot explain the difference.
+      - record: kpi_window:bot_baseline:deviation
+        expr: |-
+          (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
+          - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"})
+          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="llm_errors"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="llm_errors"} ^ 2))
+        labels:
+          kpi: llm_errors
+      # The share of each window in which an alert was firing. A window without the alert has no series.
+      - record: kpi_window:bot_alert:fired_ratio
+        expr: |-
+          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
+          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+        labels:
+          alertname: BotModelErrorsHigh
+          kpi: llm_errors
+      # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+      - record: kpi:bot_incident:size
+        expr: |-
+          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
+          - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"})
+          / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"}
+          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="llm_errors"} > 0.4)
+          and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"})
+        labels:
+          kpi: llm_errors
+      # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      - record: kpi:bot_incident:ongoing
+        expr: |-
+          max by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"} > 0
+          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="llm_errors"} < 0.4
+          unless (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
+          - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"}
+          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="llm_errors"}))
+          / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"}
+          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+          and kpi_window:bot_baseline_observations:increase{kpi="llm_errors"} > 0
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9)
+          or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"})
+        labels:
+          alertname: BotModelErrorsHigh
+          kpi: llm_errors
+      # Fires if the LLM error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotModelErrorsHigh
+        expr: |-
+          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="llm_errors"} > 1
+          unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"}
+          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="llm_errors",window="1d"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="llm_errors",window="1d"} / 2
+          >= 0.08 * kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="1d"})
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
+          or last_over_time(kpi:bot_incident:ongoing{kpi="llm_errors",alertname="BotModelErrorsHigh"}[1d]) == 1)
+        for: 1m
+        keep_firing_for: 10m
+        labels:
+          baseline: learned
+          module: llm
+          severity: warning
+        annotations:
+          dashboard_url: |-
+            http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+          description: |-
+            A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))
+            - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d))
+            or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+          summary: |-
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+      # The LLM error rate, if it is above 10% in a window that has enough LLM calls and whose latest part shows no recovery.
+      - record: kpi:bot_rate:above_default_threshold
         expr: |-
           sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
           / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) > 0.1
           and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50
-        for: 5m
-        keep_firing_for: 10m
-        labels:
-          module: llm
-          severity: warning
-          window: 15m
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: |-
-            In the last 15 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m]))
-            - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 15 minutes (threshold 10%).'
-      - alert: BotModelErrorsHigh
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
+          or sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
           / sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) > 0.1
           and sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
           / sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
@@ -33,120 +159,47 @@ groups:
           / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
           and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5)
           and sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
+        labels:
+          kpi: llm_errors
+      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
+      # Windows of less than a week get a margin of 3 standard deviations and 10%.
+      - record: kpi:bot_rate:upper_bound
+        expr: |-
+          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="llm_errors",window="7d"}
+          / kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"}
+          or (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
+          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="llm_errors"} + 3))
+          / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"} / 0.9)
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
+          or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"})
+          and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"} > 0)
+        labels:
+          kpi: llm_errors
+      # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
+      - alert: BotModelErrorsHigh
+        expr: |-
+          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
+          unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+          or kpi:bot_rate:upper_bound{kpi="llm_errors"} > 0.1)
         for: 5m
         keep_firing_for: 10m
         labels:
+          baseline: fixed
           module: llm
           severity: warning
-          window: 6h
         annotations:
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: |-
-            In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed. The rate over the last 90 minutes shows no recovery.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h]))
-            - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            A high percentage of the bot's LLM calls fail.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m]))
+            - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m] offset 1d))
+            or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 6 hours (threshold 10%).'
-      - alert: BotModelErrorsHigh
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[30m]))
-          / sum by (job, bot, channel) (increase(bot_llm_calls_total[30m]))
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[2h:5m])) + 1.4)
-          / (sum by (job, bot, channel) (increase(bot_llm_calls_total[2h:5m])) + 20)
-          and group by (job, bot, channel) (bot_llm_calls_total offset 150m))[150m:30m] offset 166h)
-          or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
-          * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[30m])) >= 5))
-        for: 1m
-        keep_firing_for: 10m
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 30m
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: |-
-            In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m]))
-            - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-      - alert: BotModelErrorsHigh
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[3h]))
-          / sum by (job, bot, channel) (increase(bot_llm_calls_total[3h]))
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h:15m])) + 1.4)
-          / (sum by (job, bot, channel) (increase(bot_llm_calls_total[6h:15m])) + 20)
-          and group by (job, bot, channel) (bot_llm_calls_total offset 9h))[5h:1h] offset 164h)
-          or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
-          * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[3h])) >= 5))
-          unless sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1h]))
-          / (sum by (job, bot, channel) (increase(bot_llm_calls_total[1h])) > 30) < 0.04
-        for: 1m
-        keep_firing_for: 1h
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 3h
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: |-
-            In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))
-            - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-      - alert: BotModelErrorsHigh
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1d]))
-          / (sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) < 500)
-          > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[2d:2h])) + 1.4)
-          / (sum by (job, bot, channel) (increase(bot_llm_calls_total[2d:2h])) + 20)
-          and group by (job, bot, channel) (bot_llm_calls_total offset 3d))[30h:6h] offset 6d)
-          or 0.07 * group by (job, bot, channel) (bot_llm_calls_total offset 1d), 0.03)
-          * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1d])) >= 5))
-        for: 1m
-        keep_firing_for: 4h
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 1d
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: |-
-            In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d]))
-            - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-      - alert: BotModelErrorsHigh
-        expr: |-
-          group by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",window!="now"})
-          or group by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",window="now"})
-          and (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[3h]))
-          / sum by (job, bot, channel) (increase(bot_llm_calls_total[3h]))
-          > 1.3 * clamp_min(sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h] offset 165h))
-          / sum by (job, bot, channel) (increase(bot_llm_calls_total[6h] offset 165h)), 0.03)
-          unless sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1h]))
-          / (sum by (job, bot, channel) (increase(bot_llm_calls_total[1h])) > 30) < 0.04)
-        keep_firing_for: 10m
-        labels:
-          module: llm
-          severity: warning
-          window: now
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotModelErrorsHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-          description: |-
-            A high percentage of the bot's LLM calls fail.{{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[7d:1h] offset 1d))
-            / (sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))
-            - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d))
-            or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotModelErrorsHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[%[4]s]))
-            / (sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate rose above 10%.{{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m])) > 0` $labels.job $labels.bot $labels.channel) }} In the last 15 minutes, {{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[15m]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}{{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[6h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last 6 hours, {{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[6h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}'
+  - name: bot-llm.alerts
+    interval: 1m
+    rules:
+      # Fires if the LLM cost in the last 1d is unusually high.
       - alert: BotModelCostHigh
         expr: |-
           sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))

@@ -3,6 +3,7 @@ groups:
   - name: bot-quality.alerts
     interval: 1m
     rules:
+      # Fires if the guardrail block rate in the last 1h is unusually high.
       - alert: BotBlocksAboveLastWeek
         expr: |-
           sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
@@ -24,6 +25,7 @@ groups:
           description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points. To find out what the affected chats have in common, run: bot-exporter why BotBlocksAboveLastWeek{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
+      # Fires if the average of the n scores in the last 1d is more than √(0.01 + 3.5/n) above or below the average in the 7d before.
       - alert: BotEvaluationScoreDropped
         expr: |-
           sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))

@@ -3,6 +3,7 @@ groups:
   - name: bot-satisfaction.alerts
     interval: 1m
     rules:
+      # Fires if the average CSAT rating in the last 7d is below 3.5.
       - alert: BotCSATLow
         expr: |-
           sum by (job, bot, channel) (increase(bot_csat_score_sum[7d]))
@@ -18,97 +19,25 @@ groups:
           description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5, below the threshold of 3.5.'
+      # Fires if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before.
       - alert: BotCSATDropped
         expr: |-
-          sum by (job, bot, channel) (increase(bot_csat_score_sum[30m]))
-          / sum by (job, bot, channel) (increase(bot_csat_score_count[30m]))
-          < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[2h:5m])) + 76)
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[2h:5m])) + 20)
-          and group by (job, bot, channel) (bot_csat_score_count offset 150m))[150m:30m] offset 166h)
-          or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
-          or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-          - sqrt(0.11 + 36 / (sum by (job, bot, channel) (increase(bot_csat_score_count[30m])) >= 5))
-        for: 1m
-        keep_firing_for: 10m
-        labels:
-          baseline: usual
-          module: satisfaction
-          severity: warning
-          window: 30m
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 30 minutes, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last 30 minutes, which is unusually low.'
-      - alert: BotCSATDropped
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_csat_score_sum[3h]))
-          / sum by (job, bot, channel) (increase(bot_csat_score_count[3h]))
-          < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[6h:15m])) + 76)
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[6h:15m])) + 20)
-          and group by (job, bot, channel) (bot_csat_score_count offset 9h))[5h:1h] offset 164h)
-          or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
-          or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-          - sqrt(0.11 + 28 / (sum by (job, bot, channel) (increase(bot_csat_score_count[3h])) >= 5))
-        for: 1m
-        keep_firing_for: 1h
-        labels:
-          baseline: usual
-          module: satisfaction
-          severity: warning
-          window: 3h
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 3 hours, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last 3 hours, which is unusually low.'
-      - alert: BotCSATDropped
-        expr: |-
-          sum by (job, bot, channel) (increase(bot_csat_score_sum[1d]))
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d])) < 2000)
-          < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[2d:2h])) + 76)
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[2d:2h])) + 20)
-          and group by (job, bot, channel) (bot_csat_score_count offset 3d))[30h:6h] offset 6d)
-          or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
-          or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-          - sqrt(0.04 + 23 / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d])) >= 5))
-        for: 1m
-        keep_firing_for: 4h
-        labels:
-          baseline: usual
-          module: satisfaction
-          severity: warning
-          window: 1d
-        annotations:
-          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last day, which is unusually low.'
-      - alert: BotCSATDropped
-        expr: |-
-          group by (job, bot, channel) (ALERTS{alertname="BotCSATDropped",alertstate="firing",window!="now"})
-          or group by (job, bot, channel) (ALERTS{alertname="BotCSATDropped",window="now"})
-          and sum by (job, bot, channel) (increase(bot_csat_score_sum[3h]))
-          / sum by (job, bot, channel) (increase(bot_csat_score_count[3h]))
-          < sum by (job, bot, channel) (increase(bot_csat_score_sum[6h] offset 165h))
-          / sum by (job, bot, channel) (increase(bot_csat_score_count[6h] offset 165h)) - 0.2
+          sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
+          / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
+          - sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+          / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
+          unless sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
+        for: 1h
         keep_firing_for: 10m
         labels:
           module: satisfaction
           severity: warning
-          window: now
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotCSATDropped",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-          description: |-
-            The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with query (printf `sum(increase(bot_csat_score_sum{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))
-            / (sum(increase(bot_csat_score_count{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2f" }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is unusually low{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotCSATDropped",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(increase(bot_csat_score_sum{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))
-            / (sum(increase(bot_csat_score_count{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2f" }} in the last {{ $window }}{{ end }}{{ end }}.
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating fell by {{ $value | printf "%.2f" }} points (threshold 0.4).'
+      # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
       - alert: BotCSATResponseCollapsed
         expr: |-
           sum by (job, bot, channel) (increase(bot_csat_score_count[1d]))
@@ -127,3 +56,142 @@ groups:
           description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken. To find out what the affected chats have in common, run: bot-exporter why BotCSATResponseCollapsed{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
+  - name: bot-satisfaction.alerts.csat
+    interval: 1m
+    rules:
+      # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+      - record: kpi_window:bot_baseline_observations:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="csat"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: csat
+      # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+      - record: kpi_window:bot_baseline_observed:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="csat"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: csat
+      # The usual total for that sample. The exporter learns it for each hour of the week.
+      - record: kpi_window:bot_baseline_expected:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="csat"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: csat
+      # The variance that chance causes in the total.
+      - record: kpi_window:bot_baseline_variance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="csat"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: csat
+      # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+      - record: kpi_window:bot_baseline_tolerance:increase
+        expr: |-
+          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[20m]), "window", "20m", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[3h]), "window", "3h", "", "")
+          or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+        labels:
+          kpi: csat
+      # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 5 for small samples)
+      # and an ordinary bad day cannot explain the difference.
+      - record: kpi_window:bot_baseline:deviation
+        expr: |-
+          (kpi_window:bot_baseline_expected:increase{kpi="csat"}
+          - kpi_window:bot_baseline_observed:increase{kpi="csat"})
+          / (5 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="csat"}
+          + kpi_window:bot_baseline_tolerance:increase{kpi="csat"} ^ 2))
+        labels:
+          kpi: csat
+      # The share of each window in which an alert was firing. A window without the alert has no series.
+      - record: kpi_window:bot_alert:fired_ratio
+        expr: |-
+          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
+          or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+        labels:
+          kpi: csat
+      # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+      - record: kpi:bot_incident:size
+        expr: |-
+          max by (job, bot, channel) ((kpi_window:bot_baseline_expected:increase{kpi="csat"}
+          - kpi_window:bot_baseline_observed:increase{kpi="csat"})
+          / kpi_window:bot_baseline_observations:increase{kpi="csat"}
+          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="csat"} > 0.4)
+          and on (job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"})
+        labels:
+          kpi: csat
+      # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      - record: kpi:bot_incident:ongoing
+        expr: |-
+          max by (job, bot, channel) (ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="csat",window="7d"} > 0
+          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="csat"} < 0.4
+          unless (kpi_window:bot_baseline_expected:increase{kpi="csat"}
+          - kpi_window:bot_baseline_observed:increase{kpi="csat"}
+          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="csat"}))
+          / kpi_window:bot_baseline_observations:increase{kpi="csat"}
+          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
+          and kpi_window:bot_baseline_observations:increase{kpi="csat"} > 0
+          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9)
+          or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"})
+        labels:
+          alertname: BotCSATDropped
+          kpi: csat
+      # Fires if the average CSAT rating is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+      - alert: BotCSATDropped
+        expr: |-
+          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="csat"} > 1
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="csat",alertname="BotModelErrorsHigh",baseline="learned"}
+          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
+          or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1)
+        for: 1m
+        keep_firing_for: 10m
+        labels:
+          baseline: learned
+          module: satisfaction
+          severity: warning
+        annotations:
+          dashboard_url: |-
+            http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+          description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
+          summary: |-
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
+            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
+            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
+            / kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
+            / kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.

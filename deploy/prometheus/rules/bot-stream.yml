@@ -3,6 +3,7 @@ groups:
   - name: bot-stream.alerts
     interval: 1m
     rules:
+      # Fires if the p90 event delay in the last 15m is above 15m.
       - alert: BotEventsLate
         expr: |-
           histogram_quantile(0.9, sum by (job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
@@ -17,6 +18,7 @@ groups:
           description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
+      # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
       - alert: BotEventsAllRejected
         expr: |-
           sum by (job) (increase(bot_events_rejected_total[10m])) > 20
@@ -31,6 +33,7 @@ groups:
           description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
           summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
+      # Fires if the rejection rate in the last 30m is above 10%.
       - alert: BotEventsRejectedHigh
         expr: |-
           sum by (job, kind) (increase(bot_events_rejected_total[30m]))
@@ -47,6 +50,7 @@ groups:
           description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
           summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
+      # Fires if the number of messages lost in the last 1h is above 100.
       - alert: BotEventsLost
         expr: sum by (job) (increase(bot_events_lost_total[1h])) > 100
         labels:
@@ -57,6 +61,7 @@ groups:
           description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
+      # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
       - alert: BotEventsLost
         expr: sum by (job) (increase(bot_events_lost_total[1h])) > 0 <= 100
         labels:
@@ -67,6 +72,7 @@ groups:
           description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
+      # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
       - alert: BotSeriesNearLimit
         expr: sum by (job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
         labels:

@@ -3,6 +3,7 @@ groups:
   - name: bot-traffic.alerts
     interval: 1m
     rules:
+      # Fires if there were no user messages in the last 8m.
       - alert: BotTrafficStopped
         expr: |-
           (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
@@ -22,6 +23,7 @@ groups:
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
+      # Fires if there were no user messages in the last 50m.
       - alert: BotTrafficStopped
         expr: |-
           (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
@@ -41,6 +43,7 @@ groups:
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
+      # Fires if there were no user messages in the last 3h.
       - alert: BotTrafficStopped
         expr: |-
           (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 15
@@ -59,6 +62,7 @@ groups:
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
+      # Fires if there were no user messages in the last 3d.
       - alert: BotTrafficStopped
         expr: |-
           count_over_time((sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4

@@ -6,8 +6,8 @@ groups:
     folder: Virtual assistant
     interval: 1m
     rules:
-      - uid: bot-handover-rate-high-1h
-        title: BotHandoverRateHigh 1h
+      - uid: bot-handover-rate-high-learned
+        title: BotHandoverRateHigh learned
         condition: C
         data:
           - refId: A
@@ -20,9 +20,64 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[20m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[20m])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[20m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[20m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[20m])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[1h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[8h:10m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3d:1h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[7d:2h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]))
+                + sum by (job, bot, channel) (0.6 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 0.4
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -60,23 +115,23 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 10m
+        for: 1m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
+          description: Users ask for a human agent in a high percentage of chats.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last hour (threshold 30%).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
+          baseline: learned
           module: handover
           severity: warning
-          window: 1h
         isPaused: false
-      - uid: bot-handover-rate-high-1d
-        title: BotHandoverRateHigh 1d
+      - uid: bot-handover-rate-high-fixed
+        title: BotHandoverRateHigh fixed
         condition: C
         data:
           - refId: A
@@ -89,7 +144,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
+                (sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
+                / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
+                and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+                or sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
                 / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
                 unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
                 / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
@@ -97,7 +155,13 @@ groups:
                 unless (sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
                 / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
                 and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5)
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
+                and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50)
+                unless sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) / 2
+                >= 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
+                unless sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) / 2
+                >= 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -142,16 +206,16 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent. The rate over the last 6 hours shows no recovery.
+          description: Users ask for a human agent in a high percentage of chats.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day (threshold 30%).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
         labels:
+          baseline: fixed
           module: handover
           severity: warning
-          window: 1d
         isPaused: false
-      - uid: bot-handover-rate-high-30m-usual
-        title: BotHandoverRateHigh 30m usual
+      - uid: bot-handover-fell-learned
+        title: BotHandoverFell learned
         condition: C
         data:
           - refId: A
@@ -164,237 +228,36 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_handover_chats_total[30m]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[30m]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[2h:5m])) + 3.8)
-                / (sum by (job, bot, channel) (increase(bot_chats_started_total[2h:5m])) + 20)
-                and group by (job, bot, channel) (bot_chats_started_total offset 150m))[150m:30m] offset 166h)
-                or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
-                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[30m])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-handover
-          __panelId__: "14"
-          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
-        labels:
-          baseline: usual
-          module: handover
-          severity: warning
-          window: 30m
-        isPaused: false
-      - uid: bot-handover-rate-high-3h-usual
-        title: BotHandoverRateHigh 3h usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_handover_chats_total[3h]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[3h]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[6h:15m])) + 3.8)
-                / (sum by (job, bot, channel) (increase(bot_chats_started_total[6h:15m])) + 20)
-                and group by (job, bot, channel) (bot_chats_started_total offset 9h))[5h:1h] offset 164h)
-                or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
-                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[3h])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 1h
-        missing_series_evals_to_resolve: 60
-        annotations:
-          __dashboardUid__: bot-handover
-          __panelId__: "14"
-          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
-        labels:
-          baseline: usual
-          module: handover
-          severity: warning
-          window: 3h
-        isPaused: false
-      - uid: bot-handover-rate-high-1d-usual
-        title: BotHandoverRateHigh 1d usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
-                / (sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) < 2000)
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_handover_chats_total[2d:2h])) + 3.8)
-                / (sum by (job, bot, channel) (increase(bot_chats_started_total[2d:2h])) + 20)
-                and group by (job, bot, channel) (bot_chats_started_total offset 3d))[30h:6h] offset 6d)
-                or 0.19 * group by (job, bot, channel) (bot_chats_started_total offset 1d), 0.03)
-                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_handover_chats_total[1d])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 4h
-        missing_series_evals_to_resolve: 240
-        annotations:
-          __dashboardUid__: bot-handover
-          __panelId__: "14"
-          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of chats included a request for a human agent.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
-        labels:
-          baseline: usual
-          module: handover
-          severity: warning
-          window: 1d
-        isPaused: false
-      - uid: bot-handover-fell
-        title: BotHandoverFell
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_handover_chats_total[2h]))
-                < 0.33 * (sum by (job, bot, channel) (increase(bot_handover_chats_total[2h] offset 1d))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[2h] offset 1d))
-                * sum by (job, bot, channel) (increase(bot_chats_started_total[2h])) >= 20)
-                unless sum by (job, bot, channel) (increase(bot_handover_chats_total[2h]))
-                >= 0.33 * (sum by (job, bot, channel) (increase(bot_handover_chats_total[2h] offset 7d))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[2h] offset 7d))
-                * sum by (job, bot, channel) (increase(bot_chats_started_total[2h])))
-                and sum by (job, bot, channel) (increase(bot_handover_chats_total[2h] offset 1d)) >= 20
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
+                + sum by (job, bot, channel) (0.6 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -439,10 +302,11 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Users of bot {{ .Labels.bot }} on {{ .Labels.channel }} may be unable to ask for a human agent. The expected number is the number of chats in the last 2 hours, multiplied by the chat handover rate at the same time yesterday.
+          description: Users ask for a human agent far less often than usual. The handover feature may be broken.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the number of chats with a handover request fell to {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last 2 hours, less than 33% of the expected number.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: only {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} recent chats had a handover, far fewer than usual.'
         labels:
+          baseline: learned
           module: handover
           severity: warning
         isPaused: false
@@ -942,8 +806,132 @@ groups:
           module: chats
           severity: warning
         isPaused: false
-      - uid: bot-fallback-rate-high-1h
-        title: BotFallbackRateHigh 1h
+      - uid: bot-fallback-rate-high-learned
+        title: BotFallbackRateHigh learned
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[20m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[20m])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[20m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[20m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[20m])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[1h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[1h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]))
+                + sum by (job, bot, channel) (0.6 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 0.4
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-chats
+          __panelId__: "29"
+          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+        labels:
+          baseline: learned
+          module: chats
+          severity: warning
+        isPaused: false
+      - uid: bot-fallback-rate-high-fixed
+        title: BotFallbackRateHigh fixed
         condition: C
         data:
           - refId: A
@@ -959,6 +947,8 @@ groups:
                 sum by (job, bot, channel) (increase(bot_fallbacks_total[1h]))
                 / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
                 and sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
+                unless sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
+                < 0.12 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1h]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1003,16 +993,16 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
+          description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last hour (threshold 20%).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
         labels:
+          baseline: fixed
           module: chats
           severity: warning
-          window: 1h
         isPaused: false
-      - uid: bot-fallback-rate-high-30m-usual
-        title: BotFallbackRateHigh 30m usual
+      - uid: bot-chats-abandoned-learned
+        title: BotChatsAbandoned learned
         condition: C
         data:
           - refId: A
@@ -1025,13 +1015,64 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_fallbacks_total[30m]))
-                / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[30m]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[2h:5m])) + 2.6)
-                / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[2h:5m])) + 20)
-                and group by (job, bot, channel) (bot_messages_total offset 150m))[150m:30m] offset 166h)
-                or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
-                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[30m])) >= 5))
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[20m])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[20m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[1h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[1h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]))
+                + sum by (job, bot, channel) (0.6 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 0.4
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1074,167 +1115,18 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-chats
-          __panelId__: "29"
+          __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
+          description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
-          baseline: usual
+          baseline: learned
           module: chats
           severity: warning
-          window: 30m
         isPaused: false
-      - uid: bot-fallback-rate-high-3h-usual
-        title: BotFallbackRateHigh 3h usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_fallbacks_total[3h]))
-                / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[3h]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[6h:15m])) + 2.6)
-                / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[6h:15m])) + 20)
-                and group by (job, bot, channel) (bot_messages_total offset 9h))[5h:1h] offset 164h)
-                or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
-                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[3h])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 1h
-        missing_series_evals_to_resolve: 60
-        annotations:
-          __dashboardUid__: bot-chats
-          __panelId__: "29"
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
-        labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 3h
-        isPaused: false
-      - uid: bot-fallback-rate-high-1d-usual
-        title: BotFallbackRateHigh 1d usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_fallbacks_total[1d]))
-                / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1d])) < 2000)
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_fallbacks_total[2d:2h])) + 2.6)
-                / (sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[2d:2h])) + 20)
-                and group by (job, bot, channel) (bot_messages_total offset 3d))[30h:6h] offset 6d)
-                or 0.13 * group by (job, bot, channel) (bot_messages_total offset 1d), 0.03)
-                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_fallbacks_total[1d])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 4h
-        missing_series_evals_to_resolve: 240
-        annotations:
-          __dashboardUid__: bot-chats
-          __panelId__: "29"
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of bot messages were fallbacks, which the bot sends when it does not understand the user.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
-        labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 1d
-        isPaused: false
-      - uid: bot-chats-abandoned-6h
-        title: BotChatsAbandoned 6h
+      - uid: bot-chats-abandoned-fixed
+        title: BotChatsAbandoned fixed
         condition: C
         data:
           - refId: A
@@ -1297,243 +1189,21 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 6 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback. The rate over the last 90 minutes shows no recovery.
+          description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 6 hours (threshold 30%).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
         labels:
+          baseline: fixed
           module: chats
           severity: warning
-          window: 6h
-        isPaused: false
-      - uid: bot-chats-abandoned-30m-usual
-        title: BotChatsAbandoned 30m usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m]))
-                / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[30m]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[2h:5m])) + 3.8)
-                / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2h:5m])) + 20)
-                and group by (job, bot, channel) (bot_chats_outcome_total offset 150m))[150m:30m] offset 166h)
-                or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
-                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-chats
-          __panelId__: "26"
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
-        labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 30m
-        isPaused: false
-      - uid: bot-chats-abandoned-3h-usual
-        title: BotChatsAbandoned 3h usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h]))
-                / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[3h]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h:15m])) + 3.8)
-                / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h:15m])) + 20)
-                and group by (job, bot, channel) (bot_chats_outcome_total offset 9h))[5h:1h] offset 164h)
-                or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
-                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 1h
-        missing_series_evals_to_resolve: 60
-        annotations:
-          __dashboardUid__: bot-chats
-          __panelId__: "26"
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
-        labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 3h
-        isPaused: false
-      - uid: bot-chats-abandoned-1d-usual
-        title: BotChatsAbandoned 1d usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d]))
-                / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[1d])) < 2000)
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[2d:2h])) + 3.8)
-                / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2d:2h])) + 20)
-                and group by (job, bot, channel) (bot_chats_outcome_total offset 3d))[30h:6h] offset 6d)
-                or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total offset 1d), 0.03)
-                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 4h
-        missing_series_evals_to_resolve: 240
-        annotations:
-          __dashboardUid__: bot-chats
-          __panelId__: "26"
-          dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of engaged chats ended with an unanswered user message or with a fallback.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
-        labels:
-          baseline: usual
-          module: chats
-          severity: warning
-          window: 1d
         isPaused: false
   - orgId: 1
     name: bot-segments
     folder: Virtual assistant
     interval: 1m
     rules:
-      - uid: bot-segment-unhealthy-30m-usual
-        title: BotSegmentUnhealthy 30m usual
+      - uid: bot-segment-unhealthy-learned
+        title: BotSegmentUnhealthy learned
         condition: C
         data:
           - refId: A
@@ -1546,12 +1216,64 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[30m]))
-                > clamp_min((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d)
-                or 0 * bot_segment_chats_total) + 3)
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d)), 0.05)
-                * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[30m])) + 25)
-                * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[30m])) >= 20))
+                sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
+                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m])) > 0)
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]))
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])) ^ 2)) > 1.5
+                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
+                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h])) > 0)
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]))
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])) ^ 2)) > 1.5
+                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
+                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h])) > 0)
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 1.5
+                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
+                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m])) > 0 < 2000)
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 1.5
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 0.4
+                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
+                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m])) > 0 < 2000)
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
+                + sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 1.5
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
+                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h])) > 0 < 2000)
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
+                + sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 1.5
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
+                + sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
+                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h])) > 0 < 2000)
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]))
+                + sum by (job, bot, channel, segment, outcome) (0.6 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])) ^ 2)) > 1.5
+                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
+                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
+                + sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 0.4
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1596,241 +1318,145 @@ groups:
           __dashboardUid__: bot-segments
           __panelId__: "6"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
+          description: One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 30 minutes, which is unusually many.'
+          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
-          baseline: usual
+          baseline: learned
           module: segments
           severity: warning
-          window: 30m
-        isPaused: false
-      - uid: bot-segment-unhealthy-2h-usual
-        title: BotSegmentUnhealthy 2h usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[2h]))
-                > clamp_min((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d)
-                or 0 * bot_segment_chats_total) + 3)
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d)), 0.05)
-                * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[2h])) + 25)
-                * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[2h])) >= 20))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-segments
-          __panelId__: "6"
-          dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
-          description: In the last 2 hours, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 2 hours, which is unusually many.'
-        labels:
-          baseline: usual
-          module: segments
-          severity: warning
-          window: 2h
-        isPaused: false
-      - uid: bot-segment-unhealthy-8h-usual
-        title: BotSegmentUnhealthy 8h usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8h]))
-                > clamp_min((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d)
-                or 0 * bot_segment_chats_total) + 3)
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d)), 0.05)
-                * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[8h])) + 25)
-                * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8h])) >= 20))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-segments
-          __panelId__: "6"
-          dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
-          description: In the last 8 hours, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 8 hours, which is unusually many.'
-        labels:
-          baseline: usual
-          module: segments
-          severity: warning
-          window: 8h
-        isPaused: false
-      - uid: bot-segment-unhealthy-3d-usual
-        title: BotSegmentUnhealthy 3d usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[3d]))
-                > clamp_min((sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 3d)
-                or 0 * bot_segment_chats_total) + 3)
-                / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 3d)), 0.05)
-                * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[3d])) + 25)
-                * (2.2 + 80 / (sum by (job, bot, channel, segment, outcome) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[3d])) >= 20))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-segments
-          __panelId__: "6"
-          dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
-          description: In the last 3 days, {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats of segment {{ .Labels.segment }} {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-          summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} chats {{ if eq .Labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 3 days, which is unusually many.'
-        labels:
-          baseline: usual
-          module: segments
-          severity: warning
-          window: 3d
         isPaused: false
   - orgId: 1
     name: bot-feedback
     folder: Virtual assistant
     interval: 1m
     rules:
-      - uid: bot-negative-feedback-high-1d
-        title: BotNegativeFeedbackHigh 1d
+      - uid: bot-negative-feedback-high-learned
+        title: BotNegativeFeedbackHigh learned
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]))
+                + sum by (job, bot, channel) (0.6 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 0.4
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-feedback
+          __panelId__: "15"
+          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+        labels:
+          baseline: learned
+          module: feedback
+          severity: warning
+        isPaused: false
+      - uid: bot-negative-feedback-high-fixed
+        title: BotNegativeFeedbackHigh fixed
         condition: C
         data:
           - refId: A
@@ -1849,6 +1475,8 @@ groups:
                 / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
                 and sum by (job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
                 and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
+                unless sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
+                < 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1893,235 +1521,13 @@ groups:
           __dashboardUid__: bot-feedback
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down). The rate over the last 6 hours shows no recovery.
+          description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day (threshold 40%).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 40%).'
         labels:
+          baseline: fixed
           module: feedback
           severity: warning
-          window: 1d
-        isPaused: false
-      - uid: bot-negative-feedback-high-30m-usual
-        title: BotNegativeFeedbackHigh 30m usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[30m]))
-                / sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[30m]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[2h:5m])) + 5)
-                / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[2h:5m])) + 20)
-                and group by (job, bot, channel) (bot_feedback_total offset 150m))[150m:30m] offset 166h)
-                or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
-                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[30m])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-feedback
-          __panelId__: "15"
-          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
-        labels:
-          baseline: usual
-          module: feedback
-          severity: warning
-          window: 30m
-        isPaused: false
-      - uid: bot-negative-feedback-high-3h-usual
-        title: BotNegativeFeedbackHigh 3h usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[3h]))
-                / sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[3h]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[6h:15m])) + 5)
-                / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[6h:15m])) + 20)
-                and group by (job, bot, channel) (bot_feedback_total offset 9h))[5h:1h] offset 164h)
-                or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
-                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[3h])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 1h
-        missing_series_evals_to_resolve: 60
-        annotations:
-          __dashboardUid__: bot-feedback
-          __panelId__: "15"
-          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
-        labels:
-          baseline: usual
-          module: feedback
-          severity: warning
-          window: 3h
-        isPaused: false
-      - uid: bot-negative-feedback-high-1d-usual
-        title: BotNegativeFeedbackHigh 1d usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[1d]))
-                / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[1d])) < 2000)
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[2d:2h])) + 5)
-                / (sum by (job, bot, channel) (increase(bot_feedback_total{rating=~"positive|negative"}[2d:2h])) + 20)
-                and group by (job, bot, channel) (bot_feedback_total offset 3d))[30h:6h] offset 6d)
-                or 0.25 * group by (job, bot, channel) (bot_feedback_total offset 1d), 0.03)
-                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_feedback_total{rating="negative"}[1d])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 4h
-        missing_series_evals_to_resolve: 240
-        annotations:
-          __dashboardUid__: bot-feedback
-          __panelId__: "15"
-          dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of feedback ratings were negative (thumbs down).
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
-        labels:
-          baseline: usual
-          module: feedback
-          severity: warning
-          window: 1d
         isPaused: false
   - orgId: 1
     name: bot-satisfaction
@@ -2196,8 +1602,8 @@ groups:
           module: satisfaction
           severity: warning
         isPaused: false
-      - uid: bot-csat-dropped-30m-usual
-        title: BotCSATDropped 30m usual
+      - uid: bot-csat-dropped-learned
+        title: BotCSATDropped learned
         condition: C
         data:
           - refId: A
@@ -2210,15 +1616,64 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_csat_score_sum[30m]))
-                / sum by (job, bot, channel) (increase(bot_csat_score_count[30m]))
-                < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[2h:5m])) + 76)
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[2h:5m])) + 20)
-                and group by (job, bot, channel) (bot_csat_score_count offset 150m))[150m:30m] offset 166h)
-                or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
-                or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-                - sqrt(0.11 + 36 / (sum by (job, bot, channel) (increase(bot_csat_score_count[30m])) >= 5))
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[20m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[20m])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[20m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[20m])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[20m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[20m])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[1h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1h])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[1h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[1h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[8h:10m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[1d:30m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3d:1h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[7d:2h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]))
+                + sum by (job, bot, channel) (0.6 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 0.4
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2263,17 +1718,16 @@ groups:
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 30 minutes, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
+          description: The average rating in customer satisfaction (CSAT) surveys is lower than usual.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} in the last 30 minutes, which is unusually low.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }}, which is unusually low.'
         labels:
-          baseline: usual
+          baseline: learned
           module: satisfaction
           severity: warning
-          window: 30m
         isPaused: false
-      - uid: bot-csat-dropped-3h-usual
-        title: BotCSATDropped 3h usual
+      - uid: bot-csat-dropped
+        title: BotCSATDropped
         condition: C
         data:
           - refId: A
@@ -2286,15 +1740,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_csat_score_sum[3h]))
-                / sum by (job, bot, channel) (increase(bot_csat_score_count[3h]))
-                < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[6h:15m])) + 76)
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[6h:15m])) + 20)
-                and group by (job, bot, channel) (bot_csat_score_count offset 9h))[5h:1h] offset 164h)
-                or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
-                or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-                - sqrt(0.11 + 28 / (sum by (job, bot, channel) (increase(bot_csat_score_count[3h])) >= 5))
+                sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
+                - sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
+                unless sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2332,97 +1782,19 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 1h
-        missing_series_evals_to_resolve: 60
+        for: 1h
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 3 hours, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
+          description: In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ .Labels.bot }} on {{ .Labels.channel }} was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points lower than in the previous 7 days. Ratings range from 1 to 5.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} in the last 3 hours, which is unusually low.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating fell by {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points (threshold 0.4).'
         labels:
-          baseline: usual
           module: satisfaction
           severity: warning
-          window: 3h
-        isPaused: false
-      - uid: bot-csat-dropped-1d-usual
-        title: BotCSATDropped 1d usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_csat_score_sum[1d]))
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d])) < 2000)
-                < (min_over_time(((sum by (job, bot, channel) (increase(bot_csat_score_sum[2d:2h])) + 76)
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[2d:2h])) + 20)
-                and group by (job, bot, channel) (bot_csat_score_count offset 3d))[30h:6h] offset 6d)
-                or (sum by (job, bot, channel) (increase(bot_csat_score_sum[8d:1d] offset 1d)) + 76)
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[8d:1d] offset 1d)) + 20)
-                or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-                - sqrt(0.04 + 23 / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 4h
-        missing_series_evals_to_resolve: 240
-        annotations:
-          __dashboardUid__: bot-satisfaction
-          __panelId__: "14"
-          dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} in the last day, which is unusually low.'
-        labels:
-          baseline: usual
-          module: satisfaction
-          severity: warning
-          window: 1d
         isPaused: false
       - uid: bot-csat-response-collapsed
         title: BotCSATResponseCollapsed
@@ -2790,8 +2162,8 @@ groups:
     folder: Virtual assistant
     interval: 1m
     rules:
-      - uid: bot-model-errors-high-15m
-        title: BotModelErrorsHigh 15m
+      - uid: bot-model-errors-high-learned
+        title: BotModelErrorsHigh learned
         condition: C
         data:
           - refId: A
@@ -2804,9 +2176,64 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-                / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) > 0.1
-                and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[20m])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3h])) > 0)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])) ^ 2)) > 1
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h])) > 0 < 2000)
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]))
+                + sum by (job, bot, channel) (0.6 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h])) ^ 2)) > 1
+                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
+                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
+                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 0.4
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2844,23 +2271,23 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 5m
+        for: 1m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 15 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
+          description: A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 15 minutes (threshold 10%).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
+          baseline: learned
           module: llm
           severity: warning
-          window: 15m
         isPaused: false
-      - uid: bot-model-errors-high-6h
-        title: BotModelErrorsHigh 6h
+      - uid: bot-model-errors-high-fixed
+        title: BotModelErrorsHigh fixed
         condition: C
         data:
           - refId: A
@@ -2873,7 +2300,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
+                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+                / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) > 0.1
+                and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50
+                or sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
                 / sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) > 0.1
                 and sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
                 / sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
@@ -2926,237 +2356,13 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 6 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed. The rate over the last 90 minutes shows no recovery.
+          description: A high percentage of the bot's LLM calls fail.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 6 hours (threshold 10%).'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 10%).'
         labels:
+          baseline: fixed
           module: llm
           severity: warning
-          window: 6h
-        isPaused: false
-      - uid: bot-model-errors-high-30m-usual
-        title: BotModelErrorsHigh 30m usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[30m]))
-                / sum by (job, bot, channel) (increase(bot_llm_calls_total[30m]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[2h:5m])) + 1.4)
-                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[2h:5m])) + 20)
-                and group by (job, bot, channel) (bot_llm_calls_total offset 150m))[150m:30m] offset 166h)
-                or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
-                * (1.6 + 40 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[30m])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-llm
-          __panelId__: "34"
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 30m
-        isPaused: false
-      - uid: bot-model-errors-high-3h-usual
-        title: BotModelErrorsHigh 3h usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[3h]))
-                / sum by (job, bot, channel) (increase(bot_llm_calls_total[3h]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h:15m])) + 1.4)
-                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[6h:15m])) + 20)
-                and group by (job, bot, channel) (bot_llm_calls_total offset 9h))[5h:1h] offset 164h)
-                or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
-                * (1.6 + 32 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[3h])) >= 5))
-                unless sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[1h])) > 30) < 0.04
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 1h
-        missing_series_evals_to_resolve: 60
-        annotations:
-          __dashboardUid__: bot-llm
-          __panelId__: "34"
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 3h
-        isPaused: false
-      - uid: bot-model-errors-high-1d-usual
-        title: BotModelErrorsHigh 1d usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1d]))
-                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) < 500)
-                > clamp_min(max_over_time(((sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[2d:2h])) + 1.4)
-                / (sum by (job, bot, channel) (increase(bot_llm_calls_total[2d:2h])) + 20)
-                and group by (job, bot, channel) (bot_llm_calls_total offset 3d))[30h:6h] offset 6d)
-                or 0.07 * group by (job, bot, channel) (bot_llm_calls_total offset 1d), 0.03)
-                * (1.6 + 24 / (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[1d])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 4h
-        missing_series_evals_to_resolve: 240
-        annotations:
-          __dashboardUid__: bot-llm
-          __panelId__: "34"
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of LLM calls failed.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 1d
         isPaused: false
       - uid: bot-model-cost-high
         title: BotModelCostHigh
@@ -3236,8 +2442,132 @@ groups:
     folder: Virtual assistant
     interval: 1m
     rules:
-      - uid: bot-tool-errors-high-1h
-        title: BotToolErrorsHigh 1h
+      - uid: bot-tool-errors-high-learned
+        title: BotToolErrorsHigh learned
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: |-
+                sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]))
+                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[20m])) > 0)
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]))
+                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m])) ^ 2)) > 1
+                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]))
+                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1h])) > 0)
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]))
+                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h])) ^ 2)) > 1
+                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
+                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3h])) > 0)
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]))
+                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])) ^ 2)) > 1
+                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
+                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m])) > 0 < 2000)
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
+                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])) ^ 2)) > 1
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]))
+                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])) ^ 2)) > 0.4
+                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
+                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m])) > 0 < 2000)
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
+                + sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 1
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
+                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
+                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h])) > 0 < 2000)
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
+                + sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 1
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
+                + sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 0.4
+                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
+                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h])) > 0 < 2000)
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]))
+                + sum by (job, bot, channel, tool) (0.6 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h])) ^ 2)) > 1
+                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
+                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
+                + sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 0.4
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 1m
+        keepFiringFor: 10m
+        missing_series_evals_to_resolve: 10
+        annotations:
+          __dashboardUid__: bot-llm
+          __panelId__: "36"
+          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
+          description: A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
+        labels:
+          baseline: learned
+          module: llm
+          severity: warning
+        isPaused: false
+      - uid: bot-tool-errors-high-fixed
+        title: BotToolErrorsHigh fixed
         condition: C
         data:
           - refId: A
@@ -3297,237 +2627,13 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool.
+          description: A high percentage of the calls to one tool fail.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last hour (threshold 20%).'
+          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
         labels:
+          baseline: fixed
           module: llm
           severity: warning
-          window: 1h
-        isPaused: false
-      - uid: bot-tool-errors-high-30m-usual
-        title: BotToolErrorsHigh 30m usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[30m]))
-                / sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[30m]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[2h:5m])) + 2.6)
-                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[2h:5m])) + 20)
-                and group by (job, bot, channel, tool) (bot_tool_calls_total offset 150m))[150m:30m] offset 166h)
-                or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total), 0.03)
-                * (1.6 + 40 / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[30m])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 10m
-        missing_series_evals_to_resolve: 10
-        annotations:
-          __dashboardUid__: bot-llm
-          __panelId__: "36"
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes, which is unusually high.'
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 30m
-        isPaused: false
-      - uid: bot-tool-errors-high-3h-usual
-        title: BotToolErrorsHigh 3h usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[3h]))
-                / sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[3h]))
-                > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[6h:15m])) + 2.6)
-                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[6h:15m])) + 20)
-                and group by (job, bot, channel, tool) (bot_tool_calls_total offset 9h))[5h:1h] offset 164h)
-                or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total), 0.03)
-                * (1.6 + 32 / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[3h])) >= 5))
-                unless sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
-                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) > 30) < 0.04
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 1h
-        missing_series_evals_to_resolve: 60
-        annotations:
-          __dashboardUid__: bot-llm
-          __panelId__: "36"
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 3 hours, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 3 hours, which is unusually high.'
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 3h
-        isPaused: false
-      - uid: bot-tool-errors-high-1d-usual
-        title: BotToolErrorsHigh 1d usual
-        condition: C
-        data:
-          - refId: A
-            relativeTimeRange:
-              from: 600
-              to: 0
-            datasourceUid: prometheus
-            model:
-              datasource:
-                type: prometheus
-                uid: prometheus
-              expr: |-
-                sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1d]))
-                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1d])) < 500)
-                > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[2d:2h])) + 2.6)
-                / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[2d:2h])) + 20)
-                and group by (job, bot, channel, tool) (bot_tool_calls_total offset 3d))[30h:6h] offset 6d)
-                or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total offset 1d), 0.03)
-                * (1.6 + 24 / (sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1d])) >= 5))
-              instant: true
-              intervalMs: 60000
-              maxDataPoints: 43200
-              range: false
-              refId: A
-          - refId: B
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: A
-              reducer: last
-              refId: B
-              type: reduce
-          - refId: C
-            relativeTimeRange:
-              from: 0
-              to: 0
-            datasourceUid: __expr__
-            model:
-              conditions:
-                - evaluator:
-                    params:
-                      - -1
-                    type: gt
-              datasource:
-                type: __expr__
-                uid: __expr__
-              expression: B
-              refId: C
-              type: threshold
-        noDataState: OK
-        execErrState: KeepLast
-        for: 1m
-        keepFiringFor: 4h
-        missing_series_evals_to_resolve: 240
-        annotations:
-          __dashboardUid__: bot-llm
-          __panelId__: "36"
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool.
-          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-          summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day, which is unusually high.'
-        labels:
-          baseline: usual
-          module: llm
-          severity: warning
-          window: 1d
         isPaused: false
   - orgId: 1
     name: bot-quality
@@ -5457,11 +4563,43 @@ deleteRules:
   - orgId: 1
     uid: bot-blocks-above-last-week
   - orgId: 1
-    uid: bot-csat-dropped
+    uid: bot-chats-abandoned-1d-usual
+  - orgId: 1
+    uid: bot-chats-abandoned-30m-usual
+  - orgId: 1
+    uid: bot-chats-abandoned-3h-usual
+  - orgId: 1
+    uid: bot-chats-abandoned-6h
+  - orgId: 1
+    uid: bot-csat-dropped-1d-usual
+  - orgId: 1
+    uid: bot-csat-dropped-30m-usual
+  - orgId: 1
+    uid: bot-csat-dropped-3h-usual
   - orgId: 1
     uid: bot-events-rejected-high-1h
   - orgId: 1
+    uid: bot-fallback-rate-high-1d-usual
+  - orgId: 1
+    uid: bot-fallback-rate-high-1h
+  - orgId: 1
+    uid: bot-fallback-rate-high-30m-usual
+  - orgId: 1
+    uid: bot-fallback-rate-high-3h-usual
+  - orgId: 1
+    uid: bot-handover-fell
+  - orgId: 1
     uid: bot-handover-rate-above-last-week
+  - orgId: 1
+    uid: bot-handover-rate-high-1d
+  - orgId: 1
+    uid: bot-handover-rate-high-1d-usual
+  - orgId: 1
+    uid: bot-handover-rate-high-1h
+  - orgId: 1
+    uid: bot-handover-rate-high-30m-usual
+  - orgId: 1
+    uid: bot-handover-rate-high-3h-usual
   - orgId: 1
     uid: bot-handover-rate-high-last-week
   - orgId: 1
@@ -5473,7 +4611,25 @@ deleteRules:
   - orgId: 1
     uid: bot-memory-near-limit
   - orgId: 1
+    uid: bot-model-errors-high-15m
+  - orgId: 1
+    uid: bot-model-errors-high-1d-usual
+  - orgId: 1
+    uid: bot-model-errors-high-30m-usual
+  - orgId: 1
+    uid: bot-model-errors-high-3h-usual
+  - orgId: 1
+    uid: bot-model-errors-high-6h
+  - orgId: 1
     uid: bot-model-latency-high
+  - orgId: 1
+    uid: bot-negative-feedback-high-1d
+  - orgId: 1
+    uid: bot-negative-feedback-high-1d-usual
+  - orgId: 1
+    uid: bot-negative-feedback-high-30m-usual
+  - orgId: 1
+    uid: bot-negative-feedback-high-3h-usual
   - orgId: 1
     uid: bot-segment-unhealthy-12h
   - orgId: 1
@@ -5481,7 +4637,23 @@ deleteRules:
   - orgId: 1
     uid: bot-segment-unhealthy-2d-usual
   - orgId: 1
+    uid: bot-segment-unhealthy-2h-usual
+  - orgId: 1
+    uid: bot-segment-unhealthy-30m-usual
+  - orgId: 1
     uid: bot-segment-unhealthy-3d
+  - orgId: 1
+    uid: bot-segment-unhealthy-3d-usual
+  - orgId: 1
+    uid: bot-segment-unhealthy-8h-usual
+  - orgId: 1
+    uid: bot-tool-errors-high-1d-usual
+  - orgId: 1
+    uid: bot-tool-errors-high-1h
+  - orgId: 1
+    uid: bot-tool-errors-high-30m-usual
+  - orgId: 1
+    uid: bot-tool-errors-high-3h-usual
   - orgId: 1
     uid: bot-traffic-stopped
   - orgId: 1
