@@ -14,20 +14,25 @@ import (
 
 // usualWindow is a period in which a KPI is compared with its usual value.
 type usualWindow struct {
-	length    Duration
-	step      Duration // a long window reads only one sample per step
-	tolerance float64  // share of the tolerance that applies, because good and bad days even out
+	length Duration
+	step   Duration // a long window reads only one sample per step
+	// A short window has more chances to fire by accident, and in a long window good and bad hours even out.
+	// These factors for the variance and the tolerance make up for that.
+	variance, tolerance float64
 }
 
 var usualWindows = []usualWindow{
-	{length: 20 * minute, tolerance: 1},
-	{length: hour, tolerance: 1},
-	{length: 3 * hour, tolerance: 1},
-	{length: 8 * hour, step: 10 * minute, tolerance: 1},
-	{length: day, step: 30 * minute, tolerance: 0.9},
-	{length: 3 * day, step: hour, tolerance: 0.7},
-	{length: week, step: 2 * hour, tolerance: 0.6},
+	{length: 20 * minute, variance: 1.3, tolerance: 1.2},
+	{length: hour, variance: 1.2, tolerance: 1.1},
+	{length: 3 * hour, variance: 1, tolerance: 1},
+	{length: 8 * hour, step: 10 * minute, variance: 0.9, tolerance: 1},
+	{length: day, step: 30 * minute, variance: 0.7, tolerance: 0.9},
+	{length: severalDays, step: hour, variance: 0.5, tolerance: 0.7},
+	{length: week, step: 2 * hour, variance: 0.5, tolerance: 0.7},
 }
+
+// severalDays is how old the counters must be before the factors of the two longest windows are justified.
+const severalDays = 3 * day
 
 const (
 	// chanceFactor is the number of standard deviations that chance can explain.
@@ -35,7 +40,10 @@ const (
 	// Chance explains more than that in a small sample, so these failures and rating points are always allowed.
 	spareFailures, sparePoints = 3, 5
 	// calmDeviation is the deviation below which a KPI is close to its usual value.
-	calmDeviation = 0.4
+	calmDeviation = 0.35
+	// recoveryFactor is the number of standard deviations by which a window must be better than the incident. It is high,
+	// because the variance rises in an incident, and a long incident has many chances to look recovered.
+	recoveryFactor = 5.5
 	// wholeWindow is the share of a window in which an alert must have fired before that window can end the alert.
 	// A window that reaches further back would mistake the time before the incident for a recovery.
 	wholeWindow = 0.9
@@ -43,8 +51,8 @@ const (
 
 // Series that the alerts' own recording rules write, besides those of [increaseOf].
 var (
-	deviationSeries = baselineSeries("kpi_window:bot_baseline:deviation")
-	firedSeries     = baselineSeries("kpi_window:bot_alert:fired_ratio")
+	deviationSeries = baselineSeries("window:bot_baseline:deviation")
+	firedSeries     = baselineSeries("window:bot_alert:fired_ratio")
 	sizeSeries      = baselineSeries("kpi:bot_incident:size")
 	ongoingSeries   = baselineSeries("kpi:bot_incident:ongoing")
 )
@@ -53,9 +61,10 @@ func baselineSeries(name string) *metric.Def {
 	return &metric.Def{Name: name, Type: metric.TypeGauge, Labels: slices.Concat(alertSeries.Labels, []metric.Label{collectors.BaselineKPI})}
 }
 
-// increaseOf returns the recorded series that holds a counter's increase in each window.
+// increaseOf returns the recorded series that holds a counter's increase in each window, such as window:bot_baseline:observed.
 func increaseOf(counter *metric.Def) *metric.Def {
-	return baselineSeries("kpi_window:" + strings.TrimSuffix(counter.Name, "_total") + ":increase")
+	words := strings.Split(counter.Name, "_")
+	return baselineSeries("window:bot_baseline:" + words[len(words)-2])
 }
 
 // sums holds the queries for the increases of a baseline's counters.
@@ -97,10 +106,16 @@ func (c comparison) increase(counter *metric.Def, w usualWindow) promql.Expr {
 		window += ":" + w.step.window()
 	}
 	e := c.scope.Of(counter).Is(collectors.BaselineKPI, c.baseline.Name).MeanIncrease(window)
-	if counter == collectors.BaselineTolerance && w.tolerance != 1 {
-		return promql.Number(w.tolerance).Mul(e)
+	factors := map[*metric.Def]float64{collectors.BaselineVariance: w.variance, collectors.BaselineTolerance: w.tolerance}
+	if factor, ok := factors[counter]; ok && factor != 1 {
+		return promql.Number(factor).Mul(e)
 	}
 	return e
+}
+
+// oldEnough has a result for the counters that existed severalDays ago.
+func (c comparison) oldEnough() promql.Expr {
+	return c.scope.Of(collectors.BaselineObservations).Is(collectors.BaselineKPI, c.baseline.Name).Ago(severalDays.window()).Each()
 }
 
 // inlined returns the sums in one window, for queries that cannot read recorded series.
@@ -158,7 +173,7 @@ func (c comparison) deviation(s sums) promql.Expr {
 }
 
 func (c comparison) record(d *metric.Def, e promql.Expr, comment string) rule {
-	return rule{Record: d.Name, Expr: mustPromQL(e), Labels: map[string]string{collectors.BaselineKPI.Name: c.baseline.Name}, comment: comment}
+	return rule{Record: d.Name, Expr: promql.Indent(mustPromQL(e)), Labels: map[string]string{collectors.BaselineKPI.Name: c.baseline.Name}, comment: comment}
 }
 
 // inEachWindow returns the results of a query for all windows, which the label window tells apart.
@@ -180,7 +195,7 @@ func (c comparison) recordSums() []rule {
 		record(collectors.BaselineObservations, "The sample size in each window. Short windows suit busy bots, and long windows small bots."),
 		record(collectors.BaselineObserved, "The observed total: the number of affected chats, messages or calls, or the sum of the ratings."),
 		record(collectors.BaselineExpected, "The usual total for that sample. The exporter learns it for each hour of the week."),
-		record(collectors.BaselineVariance, "The variance that chance causes in the total."),
+		record(collectors.BaselineVariance, "The variance that chance causes in the total. Short windows get more, because they have more chances to fire."),
 		record(collectors.BaselineTolerance, "How much worse the total is on an ordinary bad day. Such days even out in long windows."),
 	}
 }
@@ -189,7 +204,7 @@ func (c comparison) recordSums() []rule {
 func (c comparison) recordFired(names ...string) rule {
 	const step = 5 * minute
 	shares := inEachWindow(func(w usualWindow) promql.Expr {
-		steps := c.firing(names...).EachOver("count_over_time", w.length.window()+":"+step.window())
+		steps := c.firing(names...).Not(alertBaseline, "").EachOver("count_over_time", w.length.window()+":"+step.window())
 		return steps.Div(promql.Number(float64(w.length / step)))
 	})
 	r := c.record(firedSeries, shares.Max(c.subject(alertName, alertBaseline, alertWindow)...),
@@ -213,9 +228,10 @@ func (c comparison) recordOngoing(hasData, recovered promql.Expr, comment string
 func (c comparison) recordIncident() (deviationRule, sizeRule, ongoingRule rule) {
 	s := c.recorded()
 	deviation := c.series(deviationSeries).Each()
-	deviationRule = c.record(deviationSeries, c.deviation(s), fmt.Sprintf(
+	tooEarly := c.recorded(severalDays, week).observations.Unless(c.oldEnough(), c.subject()...)
+	deviationRule = c.record(deviationSeries, c.deviation(s).Unless(tooEarly), fmt.Sprintf(
 		"How much worse than usual each window is. Above 1, chance (%v standard deviations, plus %v for small samples)\n"+
-			"and an ordinary bad day cannot explain the difference.", chanceFactor, c.spare()))
+			"and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.", chanceFactor, c.spare()))
 
 	firing := c.firing(c.spec.key).Is(alertBaseline, learned).Each()
 	clearest := deviation.Where(">", calmDeviation).Highest(c.subject()...)
@@ -224,10 +240,10 @@ func (c comparison) recordIncident() (deviationRule, sizeRule, ongoingRule rule)
 		"While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.")
 
 	incidentSize := c.series(sizeSeries).EachOver("avg_over_time", week.window())
-	atWorst := c.excess(s).Add(promql.Number(chanceFactor).Mul(s.variance.Func("sqrt"))).Div(s.observations)
-	recovered := deviation.Where("<", calmDeviation).Unless(atWorst.CompareIgnoring(">=", alertWindow, incidentSize)).
-		And(s.observations.Where(">", 0))
-	ongoingRule = c.recordOngoing(c.recorded(week).observations.Where(">", 0), recovered,
+	atWorst := c.excess(s).Add(promql.Number(recoveryFactor).Mul(s.variance.Func("sqrt"))).Div(s.observations)
+	recovered := deviation.Where("<", calmDeviation).And(atWorst.CompareIgnoring("<", alertWindow, incidentSize))
+	hasData := c.recorded(week).observations.Where(">", 0).And(incidentSize, c.subject()...)
+	ongoingRule = c.recordOngoing(hasData, recovered,
 		"1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window\n"+
 			"since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.")
 	return deviationRule, sizeRule, ongoingRule

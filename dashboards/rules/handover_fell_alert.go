@@ -10,7 +10,7 @@ import (
 // fallWindows leaves out the shortest window, because a handover follows the start of its chat by minutes.
 var fallWindows = []Duration{hour, 3 * hour, 8 * hour, day, 3 * day, week}
 
-var lowSeries = baselineSeries("kpi_window:bot_baseline_observed:far_below_usual")
+var lowSeries = baselineSeries("window:bot_baseline:far_below_usual")
 
 // fallAlert builds BotHandoverFell, which fires if far fewer users than expected ask for a human agent.
 type fallAlert struct {

@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 // ruleFile is a Prometheus rule file.
@@ -137,7 +138,7 @@ func (g *group) add(cfg Config, a *Alert) {
 }
 
 func (a *Alert) prometheusRule(cfg Config) rule {
-	r := rule{Alert: a.Name, Expr: cmp.Or(a.stateful, a.expr), Labels: a.labels(),
+	r := rule{Alert: a.Name, Expr: cmp.Or(promql.Indent(a.stateful), a.expr), Labels: a.labels(),
 		Annotations: a.annotations(cfg, "$labels", func(text string) string { return text })}
 	condition, _, _ := strings.Cut(a.Threshold, ". ")
 	r.comment = "Fires if " + strings.Join(strings.Fields(condition), " ") + "."

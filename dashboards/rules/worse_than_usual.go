@@ -96,6 +96,9 @@ func (c comparison) worseWithoutState(threshold float64) promql.Expr {
 		if w.step > 0 {
 			worse = worse.And(c.deviation(c.inlined(usualWindows[i-1])).Where(">", calmDeviation))
 		}
+		if w.length >= severalDays {
+			worse = worse.And(c.oldEnough(), c.subject()...)
+		}
 		list = append(list, worse)
 	}
 	return promql.Union(list...)
