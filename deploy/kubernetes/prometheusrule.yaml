@@ -11,123 +11,152 @@ spec:
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: kpi_window:bot_baseline_observations:increase
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="handover"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observations_total{kpi="handover"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: handover
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: kpi_window:bot_baseline_observed:increase
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="handover"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observed_total{kpi="handover"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: handover
         # The usual total for that sample. The exporter learns it for each hour of the week.
-        - record: kpi_window:bot_baseline_expected:increase
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="handover"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_expected_total{kpi="handover"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: handover
-        # The variance that chance causes in the total.
-        - record: kpi_window:bot_baseline_variance:increase
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="handover"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]), "window", "20m", "", "")
+              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: handover
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: kpi_window:bot_baseline_tolerance:increase
+        - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m]), "window", "20m", "", "")
+              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: handover
         # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference.
-        - record: kpi_window:bot_baseline:deviation
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
           expr: |-
-            (kpi_window:bot_baseline_observed:increase{kpi="handover"}
-            - kpi_window:bot_baseline_expected:increase{kpi="handover"})
-            / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="handover"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="handover"} ^ 2))
+            (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="handover"}
+                + window:bot_baseline:tolerance{kpi="handover"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="handover",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+            )
           labels:
             kpi: handover
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             kpi: handover
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="handover"}
-            - kpi_window:bot_baseline_expected:increase{kpi="handover"})
-            / kpi_window:bot_baseline_observations:increase{kpi="handover"}
-            and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="handover"} > 0.4)
-            and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+              / window:bot_baseline:observations{kpi="handover"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.35)
+              and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             kpi: handover
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
         # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="handover",window="7d"} > 0
-            unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="handover"} < 0.4
-            unless (kpi_window:bot_baseline_observed:increase{kpi="handover"}
-            - kpi_window:bot_baseline_expected:increase{kpi="handover"}
-            + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="handover"}))
-            / kpi_window:bot_baseline_observations:increase{kpi="handover"}
-            >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
-            and kpi_window:bot_baseline_observations:increase{kpi="handover"} > 0
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="handover",window="7d"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="handover"} < 0.35
+                and (
+                  window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
+                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="handover"})
+                )
+                / window:bot_baseline:observations{kpi="handover"}
+                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotHandoverRateHigh
             kpi: handover
         # Fires if the chat handover rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
         - alert: BotHandoverRateHigh
           expr: |-
-            group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="handover"} > 1
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotModelErrorsHigh",baseline="learned"}
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1)
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="handover"} > 1
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -136,18 +165,18 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
               Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))
               - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d))
               or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The chat handover rate, if it is above 30% in a window that has enough chats and whose latest part shows no recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
@@ -159,9 +188,11 @@ spec:
             unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
             / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
             and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-            unless (sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5)
+            unless (
+              sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
+              / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
+              and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+            )
             and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
           labels:
             kpi: handover
@@ -169,28 +200,38 @@ spec:
         # Windows of less than a week get a margin of 3 standard deviations and 10%.
         - record: kpi:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="handover",window="7d"}
-            / kpi_window:bot_baseline_observations:increase{kpi="handover",window="7d"}
-            or (kpi_window:bot_baseline_observed:increase{kpi="handover"}
-            + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="handover"} + 3))
-            / kpi_window:bot_baseline_observations:increase{kpi="handover"} / 0.9)
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
-            or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"})
-            and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="handover",window="7d"} > 0)
+            min by (job, bot, channel) (
+              (
+                (
+                  window:bot_baseline:observed{kpi="handover",window="7d"}
+                  / window:bot_baseline:observations{kpi="handover",window="7d"}
+                  or (
+                    window:bot_baseline:observed{kpi="handover"}
+                    + 3 * sqrt(window:bot_baseline:observed{kpi="handover"} + 3)
+                  )
+                  / window:bot_baseline:observations{kpi="handover"} / 0.9
+                )
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
+                or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
+              )
+              and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="handover",window="7d"} > 0
+            )
           labels:
             kpi: handover
         # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot's usual rate is near or above that threshold, and then until it is clearly below.
         - alert: BotHandoverRateHigh
           expr: |-
-            group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="handover"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
-            unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="handover",window=~"1h|1d"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="handover",window=~"1h|1d"} / 2
-            >= 0.24 * kpi_window:bot_baseline_observations:increase{kpi="handover",window=~"1h|1d"}
-            or kpi:bot_rate:upper_bound{kpi="handover"} > 0.3
-            unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="handover",window="7d"}
-            > 0.24 * kpi_window:bot_baseline_observations:increase{kpi="handover",window="7d"})
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="handover"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
+              unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
+              + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
+              >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
+              or kpi:bot_rate:upper_bound{kpi="handover"} > 0.3
+              unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"}
+              > 0.24 * window:bot_baseline:observations{kpi="handover",window="7d"}
+            )
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -206,25 +247,28 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
         # The windows in which, even with 3 more, the handovers are below 33% of the usual number and half that of an ordinary low day.
-        - record: kpi_window:bot_baseline_observed:far_below_usual
+        - record: window:bot_baseline:far_below_usual
           expr: |-
-            kpi_window:bot_baseline_observed:increase{kpi="handover"}
-            < clamp_max(kpi_window:bot_baseline_expected:increase{kpi="handover"}
-            / (kpi_window:bot_baseline_expected:increase{kpi="handover"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="handover"}) / 2, 0.33)
-            * kpi_window:bot_baseline_expected:increase{kpi="handover"} - 3
+            window:bot_baseline:observed{kpi="handover"}
+            < clamp_max(
+              window:bot_baseline:expected{kpi="handover"}
+              / (window:bot_baseline:expected{kpi="handover"} + window:bot_baseline:tolerance{kpi="handover"}) / 2, 0.33
+            )
+            * window:bot_baseline:expected{kpi="handover"} - 3
           labels:
             kpi: handover
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             alertname: BotHandoverFell
             kpi: handover
@@ -232,21 +276,26 @@ spec:
         # A recovery is a window since the alert began that has clearly more than half of the usual handovers.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="handover",window="7d"} > 10
-            unless on (job, bot, channel) (kpi_window:bot_baseline_observed:increase{kpi="handover"}
-            > kpi_window:bot_baseline_expected:increase{kpi="handover"} / 2 + 3
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"} > 10
+              unless on (job, bot, channel) (
+                window:bot_baseline:observed{kpi="handover"} > window:bot_baseline:expected{kpi="handover"} / 2 + 3
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotHandoverFell
             kpi: handover
         # Fires if the chat handover rate is clearly below 33% of its usual value, and then until it is above half of that value.
         - alert: BotHandoverFell
           expr: |-
-            group by (job, bot, channel) (kpi_window:bot_baseline_observed:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1)
+            group by (job, bot, channel) (
+              window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
+            )
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -255,15 +304,15 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and kpi_window:bot_baseline_observed:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and kpi_window:bot_baseline_observed:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-handover.alerts
       interval: 1m
       rules:
@@ -398,126 +447,157 @@ spec:
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: kpi_window:bot_baseline_observations:increase
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: fallback
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: kpi_window:bot_baseline_observed:increase
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: fallback
         # The usual total for that sample. The exporter learns it for each hour of the week.
-        - record: kpi_window:bot_baseline_expected:increase
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: fallback
-        # The variance that chance causes in the total.
-        - record: kpi_window:bot_baseline_variance:increase
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: fallback
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: kpi_window:bot_baseline_tolerance:increase
+        - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: fallback
         # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference.
-        - record: kpi_window:bot_baseline:deviation
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
           expr: |-
-            (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
-            - kpi_window:bot_baseline_expected:increase{kpi="fallback"})
-            / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="fallback"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="fallback"} ^ 2))
+            (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="fallback"}
+                + window:bot_baseline:tolerance{kpi="fallback"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="fallback",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+            )
           labels:
             kpi: fallback
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             kpi: fallback
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="fallback"}
-            - kpi_window:bot_baseline_expected:increase{kpi="fallback"})
-            / kpi_window:bot_baseline_observations:increase{kpi="fallback"}
-            and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="fallback"} > 0.4)
-            and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+              / window:bot_baseline:observations{kpi="fallback"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.35)
+              and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             kpi: fallback
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
         # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"} > 0
-            unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="fallback"} < 0.4
-            unless (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
-            - kpi_window:bot_baseline_expected:increase{kpi="fallback"}
-            + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="fallback"}))
-            / kpi_window:bot_baseline_observations:increase{kpi="fallback"}
-            >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
-            and kpi_window:bot_baseline_observations:increase{kpi="fallback"} > 0
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="fallback",window="7d"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="fallback"} < 0.35
+                and (
+                  window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
+                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="fallback"})
+                )
+                / window:bot_baseline:observations{kpi="fallback"}
+                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotFallbackRateHigh
             kpi: fallback
         # Fires if the fallback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
         - alert: BotFallbackRateHigh
           expr: |-
-            group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="fallback"} > 1
-            unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"}
-            unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="fallback",window="1d"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="fallback",window="1d"} / 2
-            >= 0.16 * kpi_window:bot_baseline_observations:increase{kpi="fallback",window="1d"})
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotModelErrorsHigh",baseline="learned"}
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1)
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="fallback"} > 1
+              unless on (job, bot, channel, window) (
+                window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"}
+                unless on (job, bot, channel) window:bot_baseline:expected{kpi="fallback",window="1d"}
+                + window:bot_baseline:tolerance{kpi="fallback",window="1d"} / 2
+                >= 0.16 * window:bot_baseline:observations{kpi="fallback",window="1d"}
+              )
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -526,15 +606,15 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The fallback rate, if it is above 20% in a window that has enough bot messages and whose latest part shows no recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
@@ -547,25 +627,35 @@ spec:
         # Windows of less than a week get a margin of 3 standard deviations and 10%.
         - record: kpi:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="fallback",window="7d"}
-            / kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"}
-            or (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
-            + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="fallback"} + 3))
-            / kpi_window:bot_baseline_observations:increase{kpi="fallback"} / 0.9)
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
-            or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"})
-            and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"} > 0)
+            min by (job, bot, channel) (
+              (
+                (
+                  window:bot_baseline:observed{kpi="fallback",window="7d"}
+                  / window:bot_baseline:observations{kpi="fallback",window="7d"}
+                  or (
+                    window:bot_baseline:observed{kpi="fallback"}
+                    + 3 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 3)
+                  )
+                  / window:bot_baseline:observations{kpi="fallback"} / 0.9
+                )
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
+                or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
+              )
+              and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback",window="7d"} > 0
+            )
           labels:
             kpi: fallback
         # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
         - alert: BotFallbackRateHigh
           expr: |-
-            group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="fallback"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-            unless on (job, bot, channel) kpi_window:bot_baseline_observed:increase{kpi="fallback",window="1h"}
-            < 0.12 * kpi_window:bot_baseline_observations:increase{kpi="fallback",window="1h"}
-            or kpi:bot_rate:upper_bound{kpi="fallback"} > 0.2)
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="fallback"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
+              unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
+              < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
+              or kpi:bot_rate:upper_bound{kpi="fallback"} > 0.2
+            )
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -581,126 +671,157 @@ spec:
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: kpi_window:bot_baseline_observations:increase
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: abandonment
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: kpi_window:bot_baseline_observed:increase
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: abandonment
         # The usual total for that sample. The exporter learns it for each hour of the week.
-        - record: kpi_window:bot_baseline_expected:increase
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: abandonment
-        # The variance that chance causes in the total.
-        - record: kpi_window:bot_baseline_variance:increase
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: abandonment
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: kpi_window:bot_baseline_tolerance:increase
+        - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: abandonment
         # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference.
-        - record: kpi_window:bot_baseline:deviation
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
           expr: |-
-            (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
-            - kpi_window:bot_baseline_expected:increase{kpi="abandonment"})
-            / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="abandonment"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="abandonment"} ^ 2))
+            (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="abandonment"}
+                + window:bot_baseline:tolerance{kpi="abandonment"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="abandonment",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+            )
           labels:
             kpi: abandonment
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             kpi: abandonment
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
-            - kpi_window:bot_baseline_expected:increase{kpi="abandonment"})
-            / kpi_window:bot_baseline_observations:increase{kpi="abandonment"}
-            and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="abandonment"} > 0.4)
-            and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+              / window:bot_baseline:observations{kpi="abandonment"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.35)
+              and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+            )
           labels:
             kpi: abandonment
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
         # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"} > 0
-            unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="abandonment"} < 0.4
-            unless (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
-            - kpi_window:bot_baseline_expected:increase{kpi="abandonment"}
-            + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="abandonment"}))
-            / kpi_window:bot_baseline_observations:increase{kpi="abandonment"}
-            >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
-            and kpi_window:bot_baseline_observations:increase{kpi="abandonment"} > 0
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="abandonment",window="7d"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="abandonment"} < 0.35
+                and (
+                  window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
+                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="abandonment"})
+                )
+                / window:bot_baseline:observations{kpi="abandonment"}
+                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotChatsAbandoned
             kpi: abandonment
         # Fires if the abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
         - alert: BotChatsAbandoned
           expr: |-
-            group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="abandonment"} > 1
-            unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"}
-            unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="abandonment",window="1d"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="abandonment",window="1d"} / 2
-            >= 0.24 * kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="1d"})
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotModelErrorsHigh",baseline="learned"}
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1)
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="abandonment"} > 1
+              unless on (job, bot, channel, window) (
+                window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"}
+                unless on (job, bot, channel) window:bot_baseline:expected{kpi="abandonment",window="1d"}
+                + window:bot_baseline:tolerance{kpi="abandonment",window="1d"} / 2
+                >= 0.24 * window:bot_baseline:observations{kpi="abandonment",window="1d"}
+              )
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -709,18 +830,18 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
               A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))
               - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d))
               or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The abandonment rate, if it is above 30% in a window that has enough engaged chats and whose latest part shows no recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
@@ -736,23 +857,33 @@ spec:
         # Windows of less than a week get a margin of 3 standard deviations and 10%.
         - record: kpi:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="abandonment",window="7d"}
-            / kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"}
-            or (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
-            + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="abandonment"} + 3))
-            / kpi_window:bot_baseline_observations:increase{kpi="abandonment"} / 0.9)
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
-            or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"})
-            and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"} > 0)
+            min by (job, bot, channel) (
+              (
+                (
+                  window:bot_baseline:observed{kpi="abandonment",window="7d"}
+                  / window:bot_baseline:observations{kpi="abandonment",window="7d"}
+                  or (
+                    window:bot_baseline:observed{kpi="abandonment"}
+                    + 3 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 3)
+                  )
+                  / window:bot_baseline:observations{kpi="abandonment"} / 0.9
+                )
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
+                or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
+              )
+              and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment",window="7d"} > 0
+            )
           labels:
             kpi: abandonment
         # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
         - alert: BotChatsAbandoned
           expr: |-
-            group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="abandonment"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-            or kpi:bot_rate:upper_bound{kpi="abandonment"} > 0.3)
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="abandonment"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+              or kpi:bot_rate:upper_bound{kpi="abandonment"} > 0.3
+            )
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -771,122 +902,158 @@ spec:
       interval: 2m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: kpi_window:bot_baseline_observations:increase
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: segment_outcome
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: kpi_window:bot_baseline_observed:increase
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: segment_outcome
         # The usual total for that sample. The exporter learns it for each hour of the week.
-        - record: kpi_window:bot_baseline_expected:increase
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: segment_outcome
-        # The variance that chance causes in the total.
-        - record: kpi_window:bot_baseline_variance:increase
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: segment_outcome
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: kpi_window:bot_baseline_tolerance:increase
+        - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: segment_outcome
         # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference.
-        - record: kpi_window:bot_baseline:deviation
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
           expr: |-
-            (kpi_window:bot_baseline_observed:increase{kpi="segment_outcome"}
-            - kpi_window:bot_baseline_expected:increase{kpi="segment_outcome"})
-            / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="segment_outcome"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="segment_outcome"} ^ 2))
+            (
+              window:bot_baseline:observed{kpi="segment_outcome"}
+              - window:bot_baseline:expected{kpi="segment_outcome"}
+            )
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="segment_outcome"}
+                + window:bot_baseline:tolerance{kpi="segment_outcome"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="segment_outcome",window=~"3d|7d"}
+              unless on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+            )
           labels:
             kpi: segment_outcome
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, segment, outcome, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, segment, outcome, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             kpi: segment_outcome
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel, segment, outcome) ((kpi_window:bot_baseline_observed:increase{kpi="segment_outcome"}
-            - kpi_window:bot_baseline_expected:increase{kpi="segment_outcome"})
-            / kpi_window:bot_baseline_observations:increase{kpi="segment_outcome"}
-            and topk by (job, bot, channel, segment, outcome) (1, kpi_window:bot_baseline:deviation{kpi="segment_outcome"} > 0.4)
-            and on (job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel, segment, outcome) (
+              (
+                window:bot_baseline:observed{kpi="segment_outcome"}
+                - window:bot_baseline:expected{kpi="segment_outcome"}
+              )
+              / window:bot_baseline:observations{kpi="segment_outcome"}
+              and topk by (job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.35)
+              and on (job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+            )
           labels:
             kpi: segment_outcome
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
         # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel, segment, outcome) (ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel, segment, outcome) kpi_window:bot_baseline_observations:increase{kpi="segment_outcome",window="7d"} > 0
-            unless on (job, bot, channel, segment, outcome) (kpi_window:bot_baseline:deviation{kpi="segment_outcome"} < 0.4
-            unless (kpi_window:bot_baseline_observed:increase{kpi="segment_outcome"}
-            - kpi_window:bot_baseline_expected:increase{kpi="segment_outcome"}
-            + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="segment_outcome"}))
-            / kpi_window:bot_baseline_observations:increase{kpi="segment_outcome"}
-            >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
-            and kpi_window:bot_baseline_observations:increase{kpi="segment_outcome"} > 0
-            and on (job, bot, channel, segment, outcome, window) kpi_window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel, segment, outcome) (
+              ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel, segment, outcome) (
+                window:bot_baseline:observations{kpi="segment_outcome",window="7d"} > 0
+                and on (job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+              )
+              unless on (job, bot, channel, segment, outcome) (
+                window:bot_baseline:deviation{kpi="segment_outcome"} < 0.35
+                and (
+                  window:bot_baseline:observed{kpi="segment_outcome"}
+                  - window:bot_baseline:expected{kpi="segment_outcome"}
+                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="segment_outcome"})
+                )
+                / window:bot_baseline:observations{kpi="segment_outcome"}
+                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+                and on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotSegmentUnhealthy
             kpi: segment_outcome
         # Fires if a segment's escalation or abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
         - alert: BotSegmentUnhealthy
           expr: |-
-            group by (job, bot, channel, segment, outcome) (kpi_window:bot_baseline:deviation{kpi="segment_outcome"} > 1.5
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
-            unless on (job, bot, channel, segment, outcome, window) kpi_window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1)
+            group by (job, bot, channel, segment, outcome) (
+              window:bot_baseline:deviation{kpi="segment_outcome"} > 1.4
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
+              unless on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -895,139 +1062,177 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual. To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
             summary: |-
-              Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-feedback.alerts.negative_feedback
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: kpi_window:bot_baseline_observations:increase
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: negative_feedback
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: kpi_window:bot_baseline_observed:increase
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: negative_feedback
         # The usual total for that sample. The exporter learns it for each hour of the week.
-        - record: kpi_window:bot_baseline_expected:increase
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: negative_feedback
-        # The variance that chance causes in the total.
-        - record: kpi_window:bot_baseline_variance:increase
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: negative_feedback
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: kpi_window:bot_baseline_tolerance:increase
+        - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: negative_feedback
         # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference.
-        - record: kpi_window:bot_baseline:deviation
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
           expr: |-
-            (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
-            - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"})
-            / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="negative_feedback"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="negative_feedback"} ^ 2))
+            (
+              window:bot_baseline:observed{kpi="negative_feedback"}
+              - window:bot_baseline:expected{kpi="negative_feedback"}
+            )
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="negative_feedback"}
+                + window:bot_baseline:tolerance{kpi="negative_feedback"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="negative_feedback",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+            )
           labels:
             kpi: negative_feedback
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             kpi: negative_feedback
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
-            - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"})
-            / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"}
-            and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="negative_feedback"} > 0.4)
-            and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              (
+                window:bot_baseline:observed{kpi="negative_feedback"}
+                - window:bot_baseline:expected{kpi="negative_feedback"}
+              )
+              / window:bot_baseline:observations{kpi="negative_feedback"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.35)
+              and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             kpi: negative_feedback
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
         # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"} > 0
-            unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="negative_feedback"} < 0.4
-            unless (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
-            - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"}
-            + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="negative_feedback"}))
-            / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"}
-            >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
-            and kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"} > 0
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="negative_feedback",window="7d"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="negative_feedback"} < 0.35
+                and (
+                  window:bot_baseline:observed{kpi="negative_feedback"}
+                  - window:bot_baseline:expected{kpi="negative_feedback"}
+                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="negative_feedback"})
+                )
+                / window:bot_baseline:observations{kpi="negative_feedback"}
+                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotNegativeFeedbackHigh
             kpi: negative_feedback
         # Fires if the negative feedback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
         - alert: BotNegativeFeedbackHigh
           expr: |-
-            group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="negative_feedback"} > 1
-            unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
-            unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="negative_feedback",window="1d"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="negative_feedback",window="1d"} / 2
-            >= 0.32 * kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="1d"})
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotModelErrorsHigh",baseline="learned"}
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1)
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="negative_feedback"} > 1
+              unless on (job, bot, channel, window) (
+                window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
+                unless on (job, bot, channel) window:bot_baseline:expected{kpi="negative_feedback",window="1d"}
+                + window:bot_baseline:tolerance{kpi="negative_feedback",window="1d"} / 2
+                >= 0.32 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
+              )
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1036,15 +1241,15 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings and whose latest part shows no recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
@@ -1060,25 +1265,35 @@ spec:
         # Windows of less than a week get a margin of 3 standard deviations and 10%.
         - record: kpi:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="negative_feedback",window="7d"}
-            / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"}
-            or (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
-            + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"} + 3))
-            / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"} / 0.9)
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
-            or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"})
-            and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"} > 0)
+            min by (job, bot, channel) (
+              (
+                (
+                  window:bot_baseline:observed{kpi="negative_feedback",window="7d"}
+                  / window:bot_baseline:observations{kpi="negative_feedback",window="7d"}
+                  or (
+                    window:bot_baseline:observed{kpi="negative_feedback"}
+                    + 3 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 3)
+                  )
+                  / window:bot_baseline:observations{kpi="negative_feedback"} / 0.9
+                )
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
+                or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
+              )
+              and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback",window="7d"} > 0
+            )
           labels:
             kpi: negative_feedback
         # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
         - alert: BotNegativeFeedbackHigh
           expr: |-
-            group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
-            unless on (job, bot, channel) kpi_window:bot_baseline_observed:increase{kpi="negative_feedback",window="1d"}
-            < 0.24 * kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="1d"}
-            or kpi:bot_rate:upper_bound{kpi="negative_feedback"} > 0.4)
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
+              unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
+              < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
+              or kpi:bot_rate:upper_bound{kpi="negative_feedback"} > 0.4
+            )
           for: 30m
           keep_firing_for: 10m
           labels:
@@ -1150,122 +1365,146 @@ spec:
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: kpi_window:bot_baseline_observations:increase
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="csat"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observations_total{kpi="csat"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: csat
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: kpi_window:bot_baseline_observed:increase
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="csat"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observed_total{kpi="csat"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: csat
         # The usual total for that sample. The exporter learns it for each hour of the week.
-        - record: kpi_window:bot_baseline_expected:increase
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="csat"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_expected_total{kpi="csat"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: csat
-        # The variance that chance causes in the total.
-        - record: kpi_window:bot_baseline_variance:increase
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="csat"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[20m]), "window", "20m", "", "")
+              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3h]), "window", "3h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: csat
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: kpi_window:bot_baseline_tolerance:increase
+        - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[20m]), "window", "20m", "", "")
+              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: csat
         # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 5 for small samples)
-        # and an ordinary bad day cannot explain the difference.
-        - record: kpi_window:bot_baseline:deviation
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
           expr: |-
-            (kpi_window:bot_baseline_expected:increase{kpi="csat"}
-            - kpi_window:bot_baseline_observed:increase{kpi="csat"})
-            / (5 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="csat"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="csat"} ^ 2))
+            (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
+            / (5 + sqrt(4 ^ 2 * window:bot_baseline:variance{kpi="csat"} + window:bot_baseline:tolerance{kpi="csat"} ^ 2))
+            unless (
+              window:bot_baseline:observations{kpi="csat",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+            )
           labels:
             kpi: csat
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             kpi: csat
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) ((kpi_window:bot_baseline_expected:increase{kpi="csat"}
-            - kpi_window:bot_baseline_observed:increase{kpi="csat"})
-            / kpi_window:bot_baseline_observations:increase{kpi="csat"}
-            and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="csat"} > 0.4)
-            and on (job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
+              / window:bot_baseline:observations{kpi="csat"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.35)
+              and on (job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+            )
           labels:
             kpi: csat
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
         # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="csat",window="7d"} > 0
-            unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="csat"} < 0.4
-            unless (kpi_window:bot_baseline_expected:increase{kpi="csat"}
-            - kpi_window:bot_baseline_observed:increase{kpi="csat"}
-            + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="csat"}))
-            / kpi_window:bot_baseline_observations:increase{kpi="csat"}
-            >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
-            and kpi_window:bot_baseline_observations:increase{kpi="csat"} > 0
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="csat",window="7d"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="csat"} < 0.35
+                and (
+                  window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
+                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="csat"})
+                )
+                / window:bot_baseline:observations{kpi="csat"}
+                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotCSATDropped
             kpi: csat
         # Fires if the average CSAT rating is worse than usual in a window that no earlier alert explains, and then until it has recovered.
         - alert: BotCSATDropped
           expr: |-
-            group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="csat"} > 1
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="csat",alertname="BotModelErrorsHigh",baseline="learned"}
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1)
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="csat"} > 1
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1274,17 +1513,17 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
-              / kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
-              / kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
+              / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
+              / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-traffic.alerts
       interval: 1m
       rules:
@@ -1369,126 +1608,157 @@ spec:
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: kpi_window:bot_baseline_observations:increase
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: llm_errors
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: kpi_window:bot_baseline_observed:increase
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: llm_errors
         # The usual total for that sample. The exporter learns it for each hour of the week.
-        - record: kpi_window:bot_baseline_expected:increase
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: llm_errors
-        # The variance that chance causes in the total.
-        - record: kpi_window:bot_baseline_variance:increase
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: llm_errors
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: kpi_window:bot_baseline_tolerance:increase
+        - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: llm_errors
         # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference.
-        - record: kpi_window:bot_baseline:deviation
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
           expr: |-
-            (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
-            - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"})
-            / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="llm_errors"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="llm_errors"} ^ 2))
+            (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="llm_errors"}
+                + window:bot_baseline:tolerance{kpi="llm_errors"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="llm_errors",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
+            )
           labels:
             kpi: llm_errors
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             alertname: BotModelErrorsHigh
             kpi: llm_errors
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
-            - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"})
-            / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"}
-            and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="llm_errors"} > 0.4)
-            and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+              / window:bot_baseline:observations{kpi="llm_errors"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="llm_errors"} > 0.35)
+              and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             kpi: llm_errors
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
         # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"} > 0
-            unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="llm_errors"} < 0.4
-            unless (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
-            - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"}
-            + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="llm_errors"}))
-            / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"}
-            >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
-            and kpi_window:bot_baseline_observations:increase{kpi="llm_errors"} > 0
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="llm_errors",window="7d"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="llm_errors"} < 0.35
+                and (
+                  window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"}
+                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="llm_errors"})
+                )
+                / window:bot_baseline:observations{kpi="llm_errors"}
+                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotModelErrorsHigh
             kpi: llm_errors
         # Fires if the LLM error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
         - alert: BotModelErrorsHigh
           expr: |-
-            group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="llm_errors"} > 1
-            unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"}
-            unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="llm_errors",window="1d"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="llm_errors",window="1d"} / 2
-            >= 0.08 * kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="1d"})
-            unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="llm_errors",alertname="BotModelErrorsHigh"}[1d]) == 1)
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="llm_errors"} > 1
+              unless on (job, bot, channel, window) (
+                window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"}
+                unless on (job, bot, channel) window:bot_baseline:expected{kpi="llm_errors",window="1d"}
+                + window:bot_baseline:tolerance{kpi="llm_errors",window="1d"} / 2
+                >= 0.08 * window:bot_baseline:observations{kpi="llm_errors",window="1d"}
+              )
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="llm_errors",alertname="BotModelErrorsHigh"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1497,18 +1767,18 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
               A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))
               - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d))
               or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The LLM error rate, if it is above 10% in a window that has enough LLM calls and whose latest part shows no recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
@@ -1520,9 +1790,11 @@ spec:
             and sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
             / sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
             and sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) >= 12.5
-            unless (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-            / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
-            and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5)
+            unless (
+              sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+              / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
+              and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5
+            )
             and sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
           labels:
             kpi: llm_errors
@@ -1530,23 +1802,33 @@ spec:
         # Windows of less than a week get a margin of 3 standard deviations and 10%.
         - record: kpi:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="llm_errors",window="7d"}
-            / kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"}
-            or (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
-            + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="llm_errors"} + 3))
-            / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"} / 0.9)
-            and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
-            or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"})
-            and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"} > 0)
+            min by (job, bot, channel) (
+              (
+                (
+                  window:bot_baseline:observed{kpi="llm_errors",window="7d"}
+                  / window:bot_baseline:observations{kpi="llm_errors",window="7d"}
+                  or (
+                    window:bot_baseline:observed{kpi="llm_errors"}
+                    + 3 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 3)
+                  )
+                  / window:bot_baseline:observations{kpi="llm_errors"} / 0.9
+                )
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
+                or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
+              )
+              and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors",window="7d"} > 0
+            )
           labels:
             kpi: llm_errors
         # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
         - alert: BotModelErrorsHigh
           expr: |-
-            group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-            or kpi:bot_rate:upper_bound{kpi="llm_errors"} > 0.1)
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+              or kpi:bot_rate:upper_bound{kpi="llm_errors"} > 0.1
+            )
           for: 5m
           keep_firing_for: 10m
           labels:
@@ -1592,126 +1874,157 @@ spec:
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-        - record: kpi_window:bot_baseline_observations:increase
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, tool, window) (
+              label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: tool_errors
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-        - record: kpi_window:bot_baseline_observed:increase
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, tool, window) (
+              label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: tool_errors
         # The usual total for that sample. The exporter learns it for each hour of the week.
-        - record: kpi_window:bot_baseline_expected:increase
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, tool, window) (
+              label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: tool_errors
-        # The variance that chance causes in the total.
-        - record: kpi_window:bot_baseline_variance:increase
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, tool, window) (
+              label_replace(1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: tool_errors
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-        - record: kpi_window:bot_baseline_tolerance:increase
+        - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+            sum by (job, bot, channel, tool, window) (
+              label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+            )
           labels:
             kpi: tool_errors
         # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-        # and an ordinary bad day cannot explain the difference.
-        - record: kpi_window:bot_baseline:deviation
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
           expr: |-
-            (kpi_window:bot_baseline_observed:increase{kpi="tool_errors"}
-            - kpi_window:bot_baseline_expected:increase{kpi="tool_errors"})
-            / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="tool_errors"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="tool_errors"} ^ 2))
+            (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="tool_errors"}
+                + window:bot_baseline:tolerance{kpi="tool_errors"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="tool_errors",window=~"3d|7d"}
+              unless on (job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
+            )
           labels:
             kpi: tool_errors
         # The share of each window in which an alert was firing. A window without the alert has no series.
-        - record: kpi_window:bot_alert:fired_ratio
+        - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, tool, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+            max by (job, bot, channel, tool, alertname, baseline, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
           labels:
             alertname: BotToolErrorsHigh
             kpi: tool_errors
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel, tool) ((kpi_window:bot_baseline_observed:increase{kpi="tool_errors"}
-            - kpi_window:bot_baseline_expected:increase{kpi="tool_errors"})
-            / kpi_window:bot_baseline_observations:increase{kpi="tool_errors"}
-            and topk by (job, bot, channel, tool) (1, kpi_window:bot_baseline:deviation{kpi="tool_errors"} > 0.4)
-            and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel, tool) (
+              (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
+              / window:bot_baseline:observations{kpi="tool_errors"}
+              and topk by (job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.35)
+              and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             kpi: tool_errors
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
         # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel, tool) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel, tool) kpi_window:bot_baseline_observations:increase{kpi="tool_errors",window="7d"} > 0
-            unless on (job, bot, channel, tool) (kpi_window:bot_baseline:deviation{kpi="tool_errors"} < 0.4
-            unless (kpi_window:bot_baseline_observed:increase{kpi="tool_errors"}
-            - kpi_window:bot_baseline_expected:increase{kpi="tool_errors"}
-            + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="tool_errors"}))
-            / kpi_window:bot_baseline_observations:increase{kpi="tool_errors"}
-            >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
-            and kpi_window:bot_baseline_observations:increase{kpi="tool_errors"} > 0
-            and on (job, bot, channel, tool, window) kpi_window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9)
-            or 0 * ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"})
+            max by (job, bot, channel, tool) (
+              ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel, tool) (
+                window:bot_baseline:observations{kpi="tool_errors",window="7d"} > 0
+                and on (job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+              )
+              unless on (job, bot, channel, tool) (
+                window:bot_baseline:deviation{kpi="tool_errors"} < 0.35
+                and (
+                  window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
+                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="tool_errors"})
+                )
+                / window:bot_baseline:observations{kpi="tool_errors"}
+                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+                and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+            )
           labels:
             alertname: BotToolErrorsHigh
             kpi: tool_errors
         # Fires if the tool error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
         - alert: BotToolErrorsHigh
           expr: |-
-            group by (job, bot, channel, tool) (kpi_window:bot_baseline:deviation{kpi="tool_errors"} > 1
-            unless on (job, bot, channel, tool, window) (kpi_window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"}
-            unless on (job, bot, channel, tool) kpi_window:bot_baseline_expected:increase{kpi="tool_errors",window="1d"}
-            + kpi_window:bot_baseline_tolerance:increase{kpi="tool_errors",window="1d"} / 2
-            >= 0.16 * kpi_window:bot_baseline_observations:increase{kpi="tool_errors",window="1d"})
-            unless on (job, bot, channel, tool, window) kpi_window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"}
-            or last_over_time(kpi:bot_incident:ongoing{kpi="tool_errors",alertname="BotToolErrorsHigh"}[1d]) == 1)
+            group by (job, bot, channel, tool) (
+              window:bot_baseline:deviation{kpi="tool_errors"} > 1
+              unless on (job, bot, channel, tool, window) (
+                window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"}
+                unless on (job, bot, channel, tool) window:bot_baseline:expected{kpi="tool_errors",window="1d"}
+                + window:bot_baseline:tolerance{kpi="tool_errors",window="1d"} / 2
+                >= 0.16 * window:bot_baseline:observations{kpi="tool_errors",window="1d"}
+              )
+              unless on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="tool_errors",alertname="BotToolErrorsHigh"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1720,15 +2033,15 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
             summary: |-
-              Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-              and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
-              or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The tool error rate, if it is above 20% in a window that has enough calls to the tool and whose latest part shows no recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
@@ -1741,23 +2054,33 @@ spec:
         # Windows of less than a week get a margin of 3 standard deviations and 10%.
         - record: kpi:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel, tool) (((kpi_window:bot_baseline_observed:increase{kpi="tool_errors",window="7d"}
-            / kpi_window:bot_baseline_observations:increase{kpi="tool_errors",window="7d"}
-            or (kpi_window:bot_baseline_observed:increase{kpi="tool_errors"}
-            + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="tool_errors"} + 3))
-            / kpi_window:bot_baseline_observations:increase{kpi="tool_errors"} / 0.9)
-            and on (job, bot, channel, tool, window) kpi_window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
-            or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"})
-            and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel, tool) kpi_window:bot_baseline_observations:increase{kpi="tool_errors",window="7d"} > 0)
+            min by (job, bot, channel, tool) (
+              (
+                (
+                  window:bot_baseline:observed{kpi="tool_errors",window="7d"}
+                  / window:bot_baseline:observations{kpi="tool_errors",window="7d"}
+                  or (
+                    window:bot_baseline:observed{kpi="tool_errors"}
+                    + 3 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 3)
+                  )
+                  / window:bot_baseline:observations{kpi="tool_errors"} / 0.9
+                )
+                and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
+                or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
+              )
+              and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors",window="7d"} > 0
+            )
           labels:
             kpi: tool_errors
         # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is clearly below.
         - alert: BotToolErrorsHigh
           expr: |-
-            group by (job, bot, channel, tool) (kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
-            unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-            or kpi:bot_rate:upper_bound{kpi="tool_errors"} > 0.2)
+            group by (job, bot, channel, tool) (
+              kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
+              unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
+              or kpi:bot_rate:upper_bound{kpi="tool_errors"} > 0.2
+            )
           for: 10m
           keep_firing_for: 10m
           labels:

@@ -73,126 +73,157 @@ groups:
     interval: 1m
     rules:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-      - record: kpi_window:bot_baseline_observations:increase
+      - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: fallback
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-      - record: kpi_window:bot_baseline_observed:increase
+      - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: fallback
       # The usual total for that sample. The exporter learns it for each hour of the week.
-      - record: kpi_window:bot_baseline_expected:increase
+      - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: fallback
-      # The variance that chance causes in the total.
-      - record: kpi_window:bot_baseline_variance:increase
+      # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+      - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: fallback
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-      - record: kpi_window:bot_baseline_tolerance:increase
+      - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
+            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: fallback
       # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-      # and an ordinary bad day cannot explain the difference.
-      - record: kpi_window:bot_baseline:deviation
+      # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+      - record: window:bot_baseline:deviation
         expr: |-
-          (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
-          - kpi_window:bot_baseline_expected:increase{kpi="fallback"})
-          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="fallback"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="fallback"} ^ 2))
+          (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+          / (
+            3 + sqrt(
+              4 ^ 2 * window:bot_baseline:variance{kpi="fallback"}
+              + window:bot_baseline:tolerance{kpi="fallback"} ^ 2
+            )
+          )
+          unless (
+            window:bot_baseline:observations{kpi="fallback",window=~"3d|7d"}
+            unless on (job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+          )
         labels:
           kpi: fallback
       # The share of each window in which an alert was firing. A window without the alert has no series.
-      - record: kpi_window:bot_alert:fired_ratio
+      - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+          max by (job, bot, channel, alertname, baseline, window) (
+            label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          )
         labels:
           kpi: fallback
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="fallback"}
-          - kpi_window:bot_baseline_expected:increase{kpi="fallback"})
-          / kpi_window:bot_baseline_observations:increase{kpi="fallback"}
-          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="fallback"} > 0.4)
-          and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+            / window:bot_baseline:observations{kpi="fallback"}
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.35)
+            and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           kpi: fallback
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
       # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"} > 0
-          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="fallback"} < 0.4
-          unless (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
-          - kpi_window:bot_baseline_expected:increase{kpi="fallback"}
-          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="fallback"}))
-          / kpi_window:bot_baseline_observations:increase{kpi="fallback"}
-          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
-          and kpi_window:bot_baseline_observations:increase{kpi="fallback"} > 0
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9)
-          or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+            and on (job, bot, channel) (
+              window:bot_baseline:observations{kpi="fallback",window="7d"} > 0
+              and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+            )
+            unless on (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="fallback"} < 0.35
+              and (
+                window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
+                + 5.5 * sqrt(window:bot_baseline:variance{kpi="fallback"})
+              )
+              / window:bot_baseline:observations{kpi="fallback"}
+              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9
+            )
+            or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           alertname: BotFallbackRateHigh
           kpi: fallback
       # Fires if the fallback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotFallbackRateHigh
         expr: |-
-          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="fallback"} > 1
-          unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"}
-          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="fallback",window="1d"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="fallback",window="1d"} / 2
-          >= 0.16 * kpi_window:bot_baseline_observations:increase{kpi="fallback",window="1d"})
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotModelErrorsHigh",baseline="learned"}
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
-          or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1)
+          group by (job, bot, channel) (
+            window:bot_baseline:deviation{kpi="fallback"} > 1
+            unless on (job, bot, channel, window) (
+              window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"}
+              unless on (job, bot, channel) window:bot_baseline:expected{kpi="fallback",window="1d"}
+              + window:bot_baseline:tolerance{kpi="fallback",window="1d"} / 2
+              >= 0.16 * window:bot_baseline:observations{kpi="fallback",window="1d"}
+            )
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotModelErrorsHigh",baseline="learned"}
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
+            or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1
+          )
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -201,15 +232,15 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The fallback rate, if it is above 20% in a window that has enough bot messages and whose latest part shows no recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
@@ -222,25 +253,35 @@ groups:
       # Windows of less than a week get a margin of 3 standard deviations and 10%.
       - record: kpi:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="fallback",window="7d"}
-          / kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"}
-          or (kpi_window:bot_baseline_observed:increase{kpi="fallback"}
-          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="fallback"} + 3))
-          / kpi_window:bot_baseline_observations:increase{kpi="fallback"} / 0.9)
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
-          or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"})
-          and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="fallback",window="7d"} > 0)
+          min by (job, bot, channel) (
+            (
+              (
+                window:bot_baseline:observed{kpi="fallback",window="7d"}
+                / window:bot_baseline:observations{kpi="fallback",window="7d"}
+                or (
+                  window:bot_baseline:observed{kpi="fallback"}
+                  + 3 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 3)
+                )
+                / window:bot_baseline:observations{kpi="fallback"} / 0.9
+              )
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
+              or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
+            )
+            and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback",window="7d"} > 0
+          )
         labels:
           kpi: fallback
       # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
       - alert: BotFallbackRateHigh
         expr: |-
-          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="fallback"}
-          unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-          unless on (job, bot, channel) kpi_window:bot_baseline_observed:increase{kpi="fallback",window="1h"}
-          < 0.12 * kpi_window:bot_baseline_observations:increase{kpi="fallback",window="1h"}
-          or kpi:bot_rate:upper_bound{kpi="fallback"} > 0.2)
+          group by (job, bot, channel) (
+            kpi:bot_rate:above_default_threshold{kpi="fallback"}
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
+            unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
+            < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
+            or kpi:bot_rate:upper_bound{kpi="fallback"} > 0.2
+          )
         for: 10m
         keep_firing_for: 10m
         labels:
@@ -256,126 +297,157 @@ groups:
     interval: 1m
     rules:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-      - record: kpi_window:bot_baseline_observations:increase
+      - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: abandonment
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-      - record: kpi_window:bot_baseline_observed:increase
+      - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: abandonment
       # The usual total for that sample. The exporter learns it for each hour of the week.
-      - record: kpi_window:bot_baseline_expected:increase
+      - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: abandonment
-      # The variance that chance causes in the total.
-      - record: kpi_window:bot_baseline_variance:increase
+      # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+      - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: abandonment
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-      - record: kpi_window:bot_baseline_tolerance:increase
+      - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
+            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: abandonment
       # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-      # and an ordinary bad day cannot explain the difference.
-      - record: kpi_window:bot_baseline:deviation
+      # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+      - record: window:bot_baseline:deviation
         expr: |-
-          (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
-          - kpi_window:bot_baseline_expected:increase{kpi="abandonment"})
-          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="abandonment"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="abandonment"} ^ 2))
+          (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+          / (
+            3 + sqrt(
+              4 ^ 2 * window:bot_baseline:variance{kpi="abandonment"}
+              + window:bot_baseline:tolerance{kpi="abandonment"} ^ 2
+            )
+          )
+          unless (
+            window:bot_baseline:observations{kpi="abandonment",window=~"3d|7d"}
+            unless on (job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+          )
         labels:
           kpi: abandonment
       # The share of each window in which an alert was firing. A window without the alert has no series.
-      - record: kpi_window:bot_alert:fired_ratio
+      - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+          max by (job, bot, channel, alertname, baseline, window) (
+            label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          )
         labels:
           kpi: abandonment
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
-          - kpi_window:bot_baseline_expected:increase{kpi="abandonment"})
-          / kpi_window:bot_baseline_observations:increase{kpi="abandonment"}
-          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="abandonment"} > 0.4)
-          and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+            / window:bot_baseline:observations{kpi="abandonment"}
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.35)
+            and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+          )
         labels:
           kpi: abandonment
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
       # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"} > 0
-          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="abandonment"} < 0.4
-          unless (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
-          - kpi_window:bot_baseline_expected:increase{kpi="abandonment"}
-          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="abandonment"}))
-          / kpi_window:bot_baseline_observations:increase{kpi="abandonment"}
-          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
-          and kpi_window:bot_baseline_observations:increase{kpi="abandonment"} > 0
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9)
-          or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+            and on (job, bot, channel) (
+              window:bot_baseline:observations{kpi="abandonment",window="7d"} > 0
+              and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+            )
+            unless on (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="abandonment"} < 0.35
+              and (
+                window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
+                + 5.5 * sqrt(window:bot_baseline:variance{kpi="abandonment"})
+              )
+              / window:bot_baseline:observations{kpi="abandonment"}
+              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9
+            )
+            or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+          )
         labels:
           alertname: BotChatsAbandoned
           kpi: abandonment
       # Fires if the abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotChatsAbandoned
         expr: |-
-          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="abandonment"} > 1
-          unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"}
-          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="abandonment",window="1d"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="abandonment",window="1d"} / 2
-          >= 0.24 * kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="1d"})
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotModelErrorsHigh",baseline="learned"}
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
-          or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1)
+          group by (job, bot, channel) (
+            window:bot_baseline:deviation{kpi="abandonment"} > 1
+            unless on (job, bot, channel, window) (
+              window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"}
+              unless on (job, bot, channel) window:bot_baseline:expected{kpi="abandonment",window="1d"}
+              + window:bot_baseline:tolerance{kpi="abandonment",window="1d"} / 2
+              >= 0.24 * window:bot_baseline:observations{kpi="abandonment",window="1d"}
+            )
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotModelErrorsHigh",baseline="learned"}
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
+            or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1
+          )
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -384,18 +456,18 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
             A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))
             - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d))
             or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The abandonment rate, if it is above 30% in a window that has enough engaged chats and whose latest part shows no recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
@@ -411,23 +483,33 @@ groups:
       # Windows of less than a week get a margin of 3 standard deviations and 10%.
       - record: kpi:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="abandonment",window="7d"}
-          / kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"}
-          or (kpi_window:bot_baseline_observed:increase{kpi="abandonment"}
-          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="abandonment"} + 3))
-          / kpi_window:bot_baseline_observations:increase{kpi="abandonment"} / 0.9)
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
-          or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"})
-          and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="abandonment",window="7d"} > 0)
+          min by (job, bot, channel) (
+            (
+              (
+                window:bot_baseline:observed{kpi="abandonment",window="7d"}
+                / window:bot_baseline:observations{kpi="abandonment",window="7d"}
+                or (
+                  window:bot_baseline:observed{kpi="abandonment"}
+                  + 3 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 3)
+                )
+                / window:bot_baseline:observations{kpi="abandonment"} / 0.9
+              )
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
+              or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
+            )
+            and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment",window="7d"} > 0
+          )
         labels:
           kpi: abandonment
       # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
       - alert: BotChatsAbandoned
         expr: |-
-          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="abandonment"}
-          unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-          or kpi:bot_rate:upper_bound{kpi="abandonment"} > 0.3)
+          group by (job, bot, channel) (
+            kpi:bot_rate:above_default_threshold{kpi="abandonment"}
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+            or kpi:bot_rate:upper_bound{kpi="abandonment"} > 0.3
+          )
         for: 15m
         keep_firing_for: 10m
         labels:

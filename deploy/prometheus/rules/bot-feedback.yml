@@ -4,126 +4,164 @@ groups:
     interval: 1m
     rules:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-      - record: kpi_window:bot_baseline_observations:increase
+      - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: negative_feedback
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-      - record: kpi_window:bot_baseline_observed:increase
+      - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: negative_feedback
       # The usual total for that sample. The exporter learns it for each hour of the week.
-      - record: kpi_window:bot_baseline_expected:increase
+      - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: negative_feedback
-      # The variance that chance causes in the total.
-      - record: kpi_window:bot_baseline_variance:increase
+      # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+      - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: negative_feedback
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-      - record: kpi_window:bot_baseline_tolerance:increase
+      - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
+            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: negative_feedback
       # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-      # and an ordinary bad day cannot explain the difference.
-      - record: kpi_window:bot_baseline:deviation
+      # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+      - record: window:bot_baseline:deviation
         expr: |-
-          (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
-          - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"})
-          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="negative_feedback"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="negative_feedback"} ^ 2))
+          (
+            window:bot_baseline:observed{kpi="negative_feedback"}
+            - window:bot_baseline:expected{kpi="negative_feedback"}
+          )
+          / (
+            3 + sqrt(
+              4 ^ 2 * window:bot_baseline:variance{kpi="negative_feedback"}
+              + window:bot_baseline:tolerance{kpi="negative_feedback"} ^ 2
+            )
+          )
+          unless (
+            window:bot_baseline:observations{kpi="negative_feedback",window=~"3d|7d"}
+            unless on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+          )
         labels:
           kpi: negative_feedback
       # The share of each window in which an alert was firing. A window without the alert has no series.
-      - record: kpi_window:bot_alert:fired_ratio
+      - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+          max by (job, bot, channel, alertname, baseline, window) (
+            label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          )
         labels:
           kpi: negative_feedback
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
-          - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"})
-          / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"}
-          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="negative_feedback"} > 0.4)
-          and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            (
+              window:bot_baseline:observed{kpi="negative_feedback"}
+              - window:bot_baseline:expected{kpi="negative_feedback"}
+            )
+            / window:bot_baseline:observations{kpi="negative_feedback"}
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.35)
+            and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           kpi: negative_feedback
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
       # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"} > 0
-          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="negative_feedback"} < 0.4
-          unless (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
-          - kpi_window:bot_baseline_expected:increase{kpi="negative_feedback"}
-          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="negative_feedback"}))
-          / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"}
-          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
-          and kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"} > 0
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9)
-          or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+            and on (job, bot, channel) (
+              window:bot_baseline:observations{kpi="negative_feedback",window="7d"} > 0
+              and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+            )
+            unless on (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="negative_feedback"} < 0.35
+              and (
+                window:bot_baseline:observed{kpi="negative_feedback"}
+                - window:bot_baseline:expected{kpi="negative_feedback"}
+                + 5.5 * sqrt(window:bot_baseline:variance{kpi="negative_feedback"})
+              )
+              / window:bot_baseline:observations{kpi="negative_feedback"}
+              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
+            )
+            or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           alertname: BotNegativeFeedbackHigh
           kpi: negative_feedback
       # Fires if the negative feedback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotNegativeFeedbackHigh
         expr: |-
-          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="negative_feedback"} > 1
-          unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
-          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="negative_feedback",window="1d"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="negative_feedback",window="1d"} / 2
-          >= 0.32 * kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="1d"})
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotModelErrorsHigh",baseline="learned"}
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
-          or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1)
+          group by (job, bot, channel) (
+            window:bot_baseline:deviation{kpi="negative_feedback"} > 1
+            unless on (job, bot, channel, window) (
+              window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
+              unless on (job, bot, channel) window:bot_baseline:expected{kpi="negative_feedback",window="1d"}
+              + window:bot_baseline:tolerance{kpi="negative_feedback",window="1d"} / 2
+              >= 0.32 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
+            )
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotModelErrorsHigh",baseline="learned"}
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
+            or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1
+          )
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -132,15 +170,15 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings and whose latest part shows no recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
@@ -156,25 +194,35 @@ groups:
       # Windows of less than a week get a margin of 3 standard deviations and 10%.
       - record: kpi:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="negative_feedback",window="7d"}
-          / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"}
-          or (kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"}
-          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="negative_feedback"} + 3))
-          / kpi_window:bot_baseline_observations:increase{kpi="negative_feedback"} / 0.9)
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
-          or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"})
-          and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="7d"} > 0)
+          min by (job, bot, channel) (
+            (
+              (
+                window:bot_baseline:observed{kpi="negative_feedback",window="7d"}
+                / window:bot_baseline:observations{kpi="negative_feedback",window="7d"}
+                or (
+                  window:bot_baseline:observed{kpi="negative_feedback"}
+                  + 3 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 3)
+                )
+                / window:bot_baseline:observations{kpi="negative_feedback"} / 0.9
+              )
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
+              or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
+            )
+            and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback",window="7d"} > 0
+          )
         labels:
           kpi: negative_feedback
       # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
       - alert: BotNegativeFeedbackHigh
         expr: |-
-          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
-          unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
-          unless on (job, bot, channel) kpi_window:bot_baseline_observed:increase{kpi="negative_feedback",window="1d"}
-          < 0.24 * kpi_window:bot_baseline_observations:increase{kpi="negative_feedback",window="1d"}
-          or kpi:bot_rate:upper_bound{kpi="negative_feedback"} > 0.4)
+          group by (job, bot, channel) (
+            kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
+            unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
+            < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
+            or kpi:bot_rate:upper_bound{kpi="negative_feedback"} > 0.4
+          )
         for: 30m
         keep_firing_for: 10m
         labels:

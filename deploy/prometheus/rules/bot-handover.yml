@@ -4,123 +4,152 @@ groups:
     interval: 1m
     rules:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-      - record: kpi_window:bot_baseline_observations:increase
+      - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="handover"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observations_total{kpi="handover"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: handover
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-      - record: kpi_window:bot_baseline_observed:increase
+      - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="handover"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observed_total{kpi="handover"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: handover
       # The usual total for that sample. The exporter learns it for each hour of the week.
-      - record: kpi_window:bot_baseline_expected:increase
+      - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="handover"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_expected_total{kpi="handover"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: handover
-      # The variance that chance causes in the total.
-      - record: kpi_window:bot_baseline_variance:increase
+      # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+      - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="handover"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]), "window", "20m", "", "")
+            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: handover
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-      - record: kpi_window:bot_baseline_tolerance:increase
+      - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m]), "window", "20m", "", "")
+            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: handover
       # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-      # and an ordinary bad day cannot explain the difference.
-      - record: kpi_window:bot_baseline:deviation
+      # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+      - record: window:bot_baseline:deviation
         expr: |-
-          (kpi_window:bot_baseline_observed:increase{kpi="handover"}
-          - kpi_window:bot_baseline_expected:increase{kpi="handover"})
-          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="handover"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="handover"} ^ 2))
+          (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+          / (
+            3 + sqrt(
+              4 ^ 2 * window:bot_baseline:variance{kpi="handover"}
+              + window:bot_baseline:tolerance{kpi="handover"} ^ 2
+            )
+          )
+          unless (
+            window:bot_baseline:observations{kpi="handover",window=~"3d|7d"}
+            unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+          )
         labels:
           kpi: handover
       # The share of each window in which an alert was firing. A window without the alert has no series.
-      - record: kpi_window:bot_alert:fired_ratio
+      - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+          max by (job, bot, channel, alertname, baseline, window) (
+            label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          )
         labels:
           kpi: handover
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="handover"}
-          - kpi_window:bot_baseline_expected:increase{kpi="handover"})
-          / kpi_window:bot_baseline_observations:increase{kpi="handover"}
-          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="handover"} > 0.4)
-          and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+            / window:bot_baseline:observations{kpi="handover"}
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.35)
+            and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           kpi: handover
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
       # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="handover",window="7d"} > 0
-          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="handover"} < 0.4
-          unless (kpi_window:bot_baseline_observed:increase{kpi="handover"}
-          - kpi_window:bot_baseline_expected:increase{kpi="handover"}
-          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="handover"}))
-          / kpi_window:bot_baseline_observations:increase{kpi="handover"}
-          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
-          and kpi_window:bot_baseline_observations:increase{kpi="handover"} > 0
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9)
-          or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+            and on (job, bot, channel) (
+              window:bot_baseline:observations{kpi="handover",window="7d"} > 0
+              and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+            )
+            unless on (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="handover"} < 0.35
+              and (
+                window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
+                + 5.5 * sqrt(window:bot_baseline:variance{kpi="handover"})
+              )
+              / window:bot_baseline:observations{kpi="handover"}
+              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
+            )
+            or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           alertname: BotHandoverRateHigh
           kpi: handover
       # Fires if the chat handover rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotHandoverRateHigh
         expr: |-
-          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="handover"} > 1
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotModelErrorsHigh",baseline="learned"}
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
-          or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1)
+          group by (job, bot, channel) (
+            window:bot_baseline:deviation{kpi="handover"} > 1
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotModelErrorsHigh",baseline="learned"}
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
+            or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1
+          )
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -129,18 +158,18 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
             Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))
             - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d))
             or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The chat handover rate, if it is above 30% in a window that has enough chats and whose latest part shows no recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
@@ -152,9 +181,11 @@ groups:
           unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
           / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
           and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-          unless (sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-          / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-          and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5)
+          unless (
+            sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
+            / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
+            and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+          )
           and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
         labels:
           kpi: handover
@@ -162,28 +193,38 @@ groups:
       # Windows of less than a week get a margin of 3 standard deviations and 10%.
       - record: kpi:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="handover",window="7d"}
-          / kpi_window:bot_baseline_observations:increase{kpi="handover",window="7d"}
-          or (kpi_window:bot_baseline_observed:increase{kpi="handover"}
-          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="handover"} + 3))
-          / kpi_window:bot_baseline_observations:increase{kpi="handover"} / 0.9)
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
-          or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"})
-          and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="handover",window="7d"} > 0)
+          min by (job, bot, channel) (
+            (
+              (
+                window:bot_baseline:observed{kpi="handover",window="7d"}
+                / window:bot_baseline:observations{kpi="handover",window="7d"}
+                or (
+                  window:bot_baseline:observed{kpi="handover"}
+                  + 3 * sqrt(window:bot_baseline:observed{kpi="handover"} + 3)
+                )
+                / window:bot_baseline:observations{kpi="handover"} / 0.9
+              )
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
+              or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
+            )
+            and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="handover",window="7d"} > 0
+          )
         labels:
           kpi: handover
       # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot's usual rate is near or above that threshold, and then until it is clearly below.
       - alert: BotHandoverRateHigh
         expr: |-
-          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="handover"}
-          unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
-          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="handover",window=~"1h|1d"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="handover",window=~"1h|1d"} / 2
-          >= 0.24 * kpi_window:bot_baseline_observations:increase{kpi="handover",window=~"1h|1d"}
-          or kpi:bot_rate:upper_bound{kpi="handover"} > 0.3
-          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="handover",window="7d"}
-          > 0.24 * kpi_window:bot_baseline_observations:increase{kpi="handover",window="7d"})
+          group by (job, bot, channel) (
+            kpi:bot_rate:above_default_threshold{kpi="handover"}
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
+            unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
+            + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
+            >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
+            or kpi:bot_rate:upper_bound{kpi="handover"} > 0.3
+            unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"}
+            > 0.24 * window:bot_baseline:observations{kpi="handover",window="7d"}
+          )
         for: 10m
         keep_firing_for: 10m
         labels:
@@ -199,25 +240,28 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
       # The windows in which, even with 3 more, the handovers are below 33% of the usual number and half that of an ordinary low day.
-      - record: kpi_window:bot_baseline_observed:far_below_usual
+      - record: window:bot_baseline:far_below_usual
         expr: |-
-          kpi_window:bot_baseline_observed:increase{kpi="handover"}
-          < clamp_max(kpi_window:bot_baseline_expected:increase{kpi="handover"}
-          / (kpi_window:bot_baseline_expected:increase{kpi="handover"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="handover"}) / 2, 0.33)
-          * kpi_window:bot_baseline_expected:increase{kpi="handover"} - 3
+          window:bot_baseline:observed{kpi="handover"}
+          < clamp_max(
+            window:bot_baseline:expected{kpi="handover"}
+            / (window:bot_baseline:expected{kpi="handover"} + window:bot_baseline:tolerance{kpi="handover"}) / 2, 0.33
+          )
+          * window:bot_baseline:expected{kpi="handover"} - 3
         labels:
           kpi: handover
       # The share of each window in which an alert was firing. A window without the alert has no series.
-      - record: kpi_window:bot_alert:fired_ratio
+      - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+          max by (job, bot, channel, alertname, baseline, window) (
+            label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          )
         labels:
           alertname: BotHandoverFell
           kpi: handover
@@ -225,21 +269,26 @@ groups:
       # A recovery is a window since the alert began that has clearly more than half of the usual handovers.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
-          and on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="handover",window="7d"} > 10
-          unless on (job, bot, channel) (kpi_window:bot_baseline_observed:increase{kpi="handover"}
-          > kpi_window:bot_baseline_expected:increase{kpi="handover"} / 2 + 3
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9)
-          or 0 * ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
+            and on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"} > 10
+            unless on (job, bot, channel) (
+              window:bot_baseline:observed{kpi="handover"} > window:bot_baseline:expected{kpi="handover"} / 2 + 3
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
+            )
+            or 0 * ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
+          )
         labels:
           alertname: BotHandoverFell
           kpi: handover
       # Fires if the chat handover rate is clearly below 33% of its usual value, and then until it is above half of that value.
       - alert: BotHandoverFell
         expr: |-
-          group by (job, bot, channel) (kpi_window:bot_baseline_observed:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
-          or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1)
+          group by (job, bot, channel) (
+            window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
+            or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
+          )
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -248,15 +297,15 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and kpi_window:bot_baseline_observed:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and kpi_window:bot_baseline_observed:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
   - name: bot-handover.alerts
     interval: 1m
     rules:

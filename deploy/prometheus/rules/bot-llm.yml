@@ -4,126 +4,157 @@ groups:
     interval: 1m
     rules:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-      - record: kpi_window:bot_baseline_observations:increase
+      - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: llm_errors
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-      - record: kpi_window:bot_baseline_observed:increase
+      - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: llm_errors
       # The usual total for that sample. The exporter learns it for each hour of the week.
-      - record: kpi_window:bot_baseline_expected:increase
+      - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: llm_errors
-      # The variance that chance causes in the total.
-      - record: kpi_window:bot_baseline_variance:increase
+      # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+      - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: llm_errors
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-      - record: kpi_window:bot_baseline_tolerance:increase
+      - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, window) (
+            label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: llm_errors
       # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-      # and an ordinary bad day cannot explain the difference.
-      - record: kpi_window:bot_baseline:deviation
+      # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+      - record: window:bot_baseline:deviation
         expr: |-
-          (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
-          - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"})
-          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="llm_errors"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="llm_errors"} ^ 2))
+          (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+          / (
+            3 + sqrt(
+              4 ^ 2 * window:bot_baseline:variance{kpi="llm_errors"}
+              + window:bot_baseline:tolerance{kpi="llm_errors"} ^ 2
+            )
+          )
+          unless (
+            window:bot_baseline:observations{kpi="llm_errors",window=~"3d|7d"}
+            unless on (job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
+          )
         labels:
           kpi: llm_errors
       # The share of each window in which an alert was firing. A window without the alert has no series.
-      - record: kpi_window:bot_alert:fired_ratio
+      - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+          max by (job, bot, channel, alertname, baseline, window) (
+            label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          )
         labels:
           alertname: BotModelErrorsHigh
           kpi: llm_errors
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel) ((kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
-          - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"})
-          / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"}
-          and topk by (job, bot, channel) (1, kpi_window:bot_baseline:deviation{kpi="llm_errors"} > 0.4)
-          and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+            / window:bot_baseline:observations{kpi="llm_errors"}
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="llm_errors"} > 0.35)
+            and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           kpi: llm_errors
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
       # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"} > 0
-          unless on (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="llm_errors"} < 0.4
-          unless (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
-          - kpi_window:bot_baseline_expected:increase{kpi="llm_errors"}
-          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="llm_errors"}))
-          / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"}
-          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
-          and kpi_window:bot_baseline_observations:increase{kpi="llm_errors"} > 0
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9)
-          or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel) (
+            ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+            and on (job, bot, channel) (
+              window:bot_baseline:observations{kpi="llm_errors",window="7d"} > 0
+              and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+            )
+            unless on (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="llm_errors"} < 0.35
+              and (
+                window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"}
+                + 5.5 * sqrt(window:bot_baseline:variance{kpi="llm_errors"})
+              )
+              / window:bot_baseline:observations{kpi="llm_errors"}
+              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9
+            )
+            or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           alertname: BotModelErrorsHigh
           kpi: llm_errors
       # Fires if the LLM error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotModelErrorsHigh
         expr: |-
-          group by (job, bot, channel) (kpi_window:bot_baseline:deviation{kpi="llm_errors"} > 1
-          unless on (job, bot, channel, window) (kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"}
-          unless on (job, bot, channel) kpi_window:bot_baseline_expected:increase{kpi="llm_errors",window="1d"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="llm_errors",window="1d"} / 2
-          >= 0.08 * kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="1d"})
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
-          or last_over_time(kpi:bot_incident:ongoing{kpi="llm_errors",alertname="BotModelErrorsHigh"}[1d]) == 1)
+          group by (job, bot, channel) (
+            window:bot_baseline:deviation{kpi="llm_errors"} > 1
+            unless on (job, bot, channel, window) (
+              window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"}
+              unless on (job, bot, channel) window:bot_baseline:expected{kpi="llm_errors",window="1d"}
+              + window:bot_baseline:tolerance{kpi="llm_errors",window="1d"} / 2
+              >= 0.08 * window:bot_baseline:observations{kpi="llm_errors",window="1d"}
+            )
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
+            or last_over_time(kpi:bot_incident:ongoing{kpi="llm_errors",alertname="BotModelErrorsHigh"}[1d]) == 1
+          )
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -132,18 +163,18 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
             A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))
             - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d))
             or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The LLM error rate, if it is above 10% in a window that has enough LLM calls and whose latest part shows no recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
@@ -155,9 +186,11 @@ groups:
           and sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
           / sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
           and sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) >= 12.5
-          unless (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-          / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
-          and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5)
+          unless (
+            sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+            / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
+            and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5
+          )
           and sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
         labels:
           kpi: llm_errors
@@ -165,23 +198,33 @@ groups:
       # Windows of less than a week get a margin of 3 standard deviations and 10%.
       - record: kpi:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (((kpi_window:bot_baseline_observed:increase{kpi="llm_errors",window="7d"}
-          / kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"}
-          or (kpi_window:bot_baseline_observed:increase{kpi="llm_errors"}
-          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="llm_errors"} + 3))
-          / kpi_window:bot_baseline_observations:increase{kpi="llm_errors"} / 0.9)
-          and on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
-          or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"})
-          and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
-          and on (job, bot, channel) kpi_window:bot_baseline_observations:increase{kpi="llm_errors",window="7d"} > 0)
+          min by (job, bot, channel) (
+            (
+              (
+                window:bot_baseline:observed{kpi="llm_errors",window="7d"}
+                / window:bot_baseline:observations{kpi="llm_errors",window="7d"}
+                or (
+                  window:bot_baseline:observed{kpi="llm_errors"}
+                  + 3 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 3)
+                )
+                / window:bot_baseline:observations{kpi="llm_errors"} / 0.9
+              )
+              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
+              or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
+            )
+            and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors",window="7d"} > 0
+          )
         labels:
           kpi: llm_errors
       # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
       - alert: BotModelErrorsHigh
         expr: |-
-          group by (job, bot, channel) (kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
-          unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-          or kpi:bot_rate:upper_bound{kpi="llm_errors"} > 0.1)
+          group by (job, bot, channel) (
+            kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+            or kpi:bot_rate:upper_bound{kpi="llm_errors"} > 0.1
+          )
         for: 5m
         keep_firing_for: 10m
         labels:

@@ -4,122 +4,158 @@ groups:
     interval: 2m
     rules:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-      - record: kpi_window:bot_baseline_observations:increase
+      - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, segment, outcome, window) (
+            label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: segment_outcome
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-      - record: kpi_window:bot_baseline_observed:increase
+      - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, segment, outcome, window) (
+            label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: segment_outcome
       # The usual total for that sample. The exporter learns it for each hour of the week.
-      - record: kpi_window:bot_baseline_expected:increase
+      - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, segment, outcome, window) (
+            label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: segment_outcome
-      # The variance that chance causes in the total.
-      - record: kpi_window:bot_baseline_variance:increase
+      # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+      - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, segment, outcome, window) (
+            label_replace(1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: segment_outcome
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-      - record: kpi_window:bot_baseline_tolerance:increase
+      - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, segment, outcome, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, segment, outcome, window) (
+            label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
+            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: segment_outcome
       # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-      # and an ordinary bad day cannot explain the difference.
-      - record: kpi_window:bot_baseline:deviation
+      # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+      - record: window:bot_baseline:deviation
         expr: |-
-          (kpi_window:bot_baseline_observed:increase{kpi="segment_outcome"}
-          - kpi_window:bot_baseline_expected:increase{kpi="segment_outcome"})
-          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="segment_outcome"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="segment_outcome"} ^ 2))
+          (
+            window:bot_baseline:observed{kpi="segment_outcome"}
+            - window:bot_baseline:expected{kpi="segment_outcome"}
+          )
+          / (
+            3 + sqrt(
+              4 ^ 2 * window:bot_baseline:variance{kpi="segment_outcome"}
+              + window:bot_baseline:tolerance{kpi="segment_outcome"} ^ 2
+            )
+          )
+          unless (
+            window:bot_baseline:observations{kpi="segment_outcome",window=~"3d|7d"}
+            unless on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+          )
         labels:
           kpi: segment_outcome
       # The share of each window in which an alert was firing. A window without the alert has no series.
-      - record: kpi_window:bot_alert:fired_ratio
+      - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, segment, outcome, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+          max by (job, bot, channel, segment, outcome, alertname, baseline, window) (
+            label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          )
         labels:
           kpi: segment_outcome
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel, segment, outcome) ((kpi_window:bot_baseline_observed:increase{kpi="segment_outcome"}
-          - kpi_window:bot_baseline_expected:increase{kpi="segment_outcome"})
-          / kpi_window:bot_baseline_observations:increase{kpi="segment_outcome"}
-          and topk by (job, bot, channel, segment, outcome) (1, kpi_window:bot_baseline:deviation{kpi="segment_outcome"} > 0.4)
-          and on (job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel, segment, outcome) (
+            (
+              window:bot_baseline:observed{kpi="segment_outcome"}
+              - window:bot_baseline:expected{kpi="segment_outcome"}
+            )
+            / window:bot_baseline:observations{kpi="segment_outcome"}
+            and topk by (job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.35)
+            and on (job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+          )
         labels:
           kpi: segment_outcome
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
       # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel, segment, outcome) (ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
-          and on (job, bot, channel, segment, outcome) kpi_window:bot_baseline_observations:increase{kpi="segment_outcome",window="7d"} > 0
-          unless on (job, bot, channel, segment, outcome) (kpi_window:bot_baseline:deviation{kpi="segment_outcome"} < 0.4
-          unless (kpi_window:bot_baseline_observed:increase{kpi="segment_outcome"}
-          - kpi_window:bot_baseline_expected:increase{kpi="segment_outcome"}
-          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="segment_outcome"}))
-          / kpi_window:bot_baseline_observations:increase{kpi="segment_outcome"}
-          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
-          and kpi_window:bot_baseline_observations:increase{kpi="segment_outcome"} > 0
-          and on (job, bot, channel, segment, outcome, window) kpi_window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9)
-          or 0 * ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel, segment, outcome) (
+            ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+            and on (job, bot, channel, segment, outcome) (
+              window:bot_baseline:observations{kpi="segment_outcome",window="7d"} > 0
+              and on (job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+            )
+            unless on (job, bot, channel, segment, outcome) (
+              window:bot_baseline:deviation{kpi="segment_outcome"} < 0.35
+              and (
+                window:bot_baseline:observed{kpi="segment_outcome"}
+                - window:bot_baseline:expected{kpi="segment_outcome"}
+                + 5.5 * sqrt(window:bot_baseline:variance{kpi="segment_outcome"})
+              )
+              / window:bot_baseline:observations{kpi="segment_outcome"}
+              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+              and on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9
+            )
+            or 0 * ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+          )
         labels:
           alertname: BotSegmentUnhealthy
           kpi: segment_outcome
       # Fires if a segment's escalation or abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotSegmentUnhealthy
         expr: |-
-          group by (job, bot, channel, segment, outcome) (kpi_window:bot_baseline:deviation{kpi="segment_outcome"} > 1.5
-          unless on (job, bot, channel, window) kpi_window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
-          unless on (job, bot, channel, segment, outcome, window) kpi_window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
-          or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1)
+          group by (job, bot, channel, segment, outcome) (
+            window:bot_baseline:deviation{kpi="segment_outcome"} > 1.4
+            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
+            unless on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
+            or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1
+          )
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -128,12 +164,12 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual. To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
           summary: |-
-            Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.

@@ -4,126 +4,157 @@ groups:
     interval: 1m
     rules:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
-      - record: kpi_window:bot_baseline_observations:increase
+      - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, tool, window) (
+            label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: tool_errors
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
-      - record: kpi_window:bot_baseline_observed:increase
+      - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, tool, window) (
+            label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: tool_errors
       # The usual total for that sample. The exporter learns it for each hour of the week.
-      - record: kpi_window:bot_baseline_expected:increase
+      - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, tool, window) (
+            label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: tool_errors
-      # The variance that chance causes in the total.
-      - record: kpi_window:bot_baseline_variance:increase
+      # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+      - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, tool, window) (
+            label_replace(1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: tool_errors
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
-      - record: kpi_window:bot_baseline_tolerance:increase
+      - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, tool, window) (label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
-          or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-          or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-          or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-          or label_replace(0.6 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", ""))
+          sum by (job, bot, channel, tool, window) (
+            label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
+            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+          )
         labels:
           kpi: tool_errors
       # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
-      # and an ordinary bad day cannot explain the difference.
-      - record: kpi_window:bot_baseline:deviation
+      # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+      - record: window:bot_baseline:deviation
         expr: |-
-          (kpi_window:bot_baseline_observed:increase{kpi="tool_errors"}
-          - kpi_window:bot_baseline_expected:increase{kpi="tool_errors"})
-          / (3 + sqrt(4 ^ 2 * kpi_window:bot_baseline_variance:increase{kpi="tool_errors"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="tool_errors"} ^ 2))
+          (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
+          / (
+            3 + sqrt(
+              4 ^ 2 * window:bot_baseline:variance{kpi="tool_errors"}
+              + window:bot_baseline:tolerance{kpi="tool_errors"} ^ 2
+            )
+          )
+          unless (
+            window:bot_baseline:observations{kpi="tool_errors",window=~"3d|7d"}
+            unless on (job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
+          )
         labels:
           kpi: tool_errors
       # The share of each window in which an alert was firing. A window without the alert has no series.
-      - record: kpi_window:bot_alert:fired_ratio
+      - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, tool, alertname, baseline, window) (label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[20m:5m]) / 4, "window", "20m", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[1h:5m]) / 12, "window", "1h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[3h:5m]) / 36, "window", "3h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[8h:5m]) / 96, "window", "8h", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[1d:5m]) / 288, "window", "1d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[3d:5m]) / 864, "window", "3d", "", "")
-          or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing"}[7d:5m]) / 2016, "window", "7d", "", ""))
+          max by (job, bot, channel, tool, alertname, baseline, window) (
+            label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          )
         labels:
           alertname: BotToolErrorsHigh
           kpi: tool_errors
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel, tool) ((kpi_window:bot_baseline_observed:increase{kpi="tool_errors"}
-          - kpi_window:bot_baseline_expected:increase{kpi="tool_errors"})
-          / kpi_window:bot_baseline_observations:increase{kpi="tool_errors"}
-          and topk by (job, bot, channel, tool) (1, kpi_window:bot_baseline:deviation{kpi="tool_errors"} > 0.4)
-          and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel, tool) (
+            (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
+            / window:bot_baseline:observations{kpi="tool_errors"}
+            and topk by (job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.35)
+            and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           kpi: tool_errors
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
       # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel, tool) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
-          and on (job, bot, channel, tool) kpi_window:bot_baseline_observations:increase{kpi="tool_errors",window="7d"} > 0
-          unless on (job, bot, channel, tool) (kpi_window:bot_baseline:deviation{kpi="tool_errors"} < 0.4
-          unless (kpi_window:bot_baseline_observed:increase{kpi="tool_errors"}
-          - kpi_window:bot_baseline_expected:increase{kpi="tool_errors"}
-          + 4 * sqrt(kpi_window:bot_baseline_variance:increase{kpi="tool_errors"}))
-          / kpi_window:bot_baseline_observations:increase{kpi="tool_errors"}
-          >= ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
-          and kpi_window:bot_baseline_observations:increase{kpi="tool_errors"} > 0
-          and on (job, bot, channel, tool, window) kpi_window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9)
-          or 0 * ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"})
+          max by (job, bot, channel, tool) (
+            ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+            and on (job, bot, channel, tool) (
+              window:bot_baseline:observations{kpi="tool_errors",window="7d"} > 0
+              and on (job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+            )
+            unless on (job, bot, channel, tool) (
+              window:bot_baseline:deviation{kpi="tool_errors"} < 0.35
+              and (
+                window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
+                + 5.5 * sqrt(window:bot_baseline:variance{kpi="tool_errors"})
+              )
+              / window:bot_baseline:observations{kpi="tool_errors"}
+              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+              and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9
+            )
+            or 0 * ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+          )
         labels:
           alertname: BotToolErrorsHigh
           kpi: tool_errors
       # Fires if the tool error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
       - alert: BotToolErrorsHigh
         expr: |-
-          group by (job, bot, channel, tool) (kpi_window:bot_baseline:deviation{kpi="tool_errors"} > 1
-          unless on (job, bot, channel, tool, window) (kpi_window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"}
-          unless on (job, bot, channel, tool) kpi_window:bot_baseline_expected:increase{kpi="tool_errors",window="1d"}
-          + kpi_window:bot_baseline_tolerance:increase{kpi="tool_errors",window="1d"} / 2
-          >= 0.16 * kpi_window:bot_baseline_observations:increase{kpi="tool_errors",window="1d"})
-          unless on (job, bot, channel, tool, window) kpi_window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"}
-          or last_over_time(kpi:bot_incident:ongoing{kpi="tool_errors",alertname="BotToolErrorsHigh"}[1d]) == 1)
+          group by (job, bot, channel, tool) (
+            window:bot_baseline:deviation{kpi="tool_errors"} > 1
+            unless on (job, bot, channel, tool, window) (
+              window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"}
+              unless on (job, bot, channel, tool) window:bot_baseline:expected{kpi="tool_errors",window="1d"}
+              + window:bot_baseline:tolerance{kpi="tool_errors",window="1d"} / 2
+              >= 0.16 * window:bot_baseline:observations{kpi="tool_errors",window="1d"}
+            )
+            unless on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"}
+            or last_over_time(kpi:bot_incident:ongoing{kpi="tool_errors",alertname="BotToolErrorsHigh"}[1d]) == 1
+          )
         for: 1m
         keep_firing_for: 10m
         labels:
@@ -132,15 +163,15 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
           summary: |-
-            Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-            and kpi_window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
-            or on () kpi_window:bot_baseline_observations:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `kpi_window:bot_baseline_observed:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `kpi_window:bot_baseline_expected:increase{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
+            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The tool error rate, if it is above 20% in a window that has enough calls to the tool and whose latest part shows no recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
@@ -153,23 +184,33 @@ groups:
       # Windows of less than a week get a margin of 3 standard deviations and 10%.
       - record: kpi:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel, tool) (((kpi_window:bot_baseline_observed:increase{kpi="tool_errors",window="7d"}
-          / kpi_window:bot_baseline_observations:increase{kpi="tool_errors",window="7d"}
-          or (kpi_window:bot_baseline_observed:increase{kpi="tool_errors"}
-          + 3 * sqrt(kpi_window:bot_baseline_observed:increase{kpi="tool_errors"} + 3))
-          / kpi_window:bot_baseline_observations:increase{kpi="tool_errors"} / 0.9)
-          and on (job, bot, channel, tool, window) kpi_window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
-          or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"})
-          and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
-          and on (job, bot, channel, tool) kpi_window:bot_baseline_observations:increase{kpi="tool_errors",window="7d"} > 0)
+          min by (job, bot, channel, tool) (
+            (
+              (
+                window:bot_baseline:observed{kpi="tool_errors",window="7d"}
+                / window:bot_baseline:observations{kpi="tool_errors",window="7d"}
+                or (
+                  window:bot_baseline:observed{kpi="tool_errors"}
+                  + 3 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 3)
+                )
+                / window:bot_baseline:observations{kpi="tool_errors"} / 0.9
+              )
+              and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
+              or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
+            )
+            and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors",window="7d"} > 0
+          )
         labels:
           kpi: tool_errors
       # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is clearly below.
       - alert: BotToolErrorsHigh
         expr: |-
-          group by (job, bot, channel, tool) (kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
-          unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-          or kpi:bot_rate:upper_bound{kpi="tool_errors"} > 0.2)
+          group by (job, bot, channel, tool) (
+            kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
+            unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
+            or kpi:bot_rate:upper_bound{kpi="tool_errors"} > 0.2
+          )
         for: 10m
         keep_firing_for: 10m
         labels:
