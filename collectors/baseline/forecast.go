@@ -2,27 +2,22 @@ package baseline
 
 import "math"
 
-var (
-	minObservations = 30.0
-	minRate = 0.02
-	minTolerance = 0.02
-	maxTolerance = 0.6
-	swings = 3.5
-	minSwing = 0.1
-	priorSwing = 0.22
-	priorDays = 2.0
+// The numbers in this package trade delay against false alarms, so run "make check-alerts" after you change one.
+const (
+	minObservations = 30
+	// minVariance keeps a KPI that has never failed from being certain that it never will.
+	minVariance = 0.02
+
+	// An ordinary bad day is up to this many standard deviations worse than usual.
+	badDay = 3.8
+	// newWeekdaySwing is the additional swing on a day of the week that the profile has not seen, which may be a weekend.
 	newWeekdaySwing = 0.3
-	outlier = 3.0
-	minSpread = 0.15
-	hourPrior = 5.0
-	weeklySample = 25.0
-	weeklyDoubt = 2.0
-	shiftFactor = 1.2
-	blockHours = 24.0
-	dispPrior = 20.0
-	maxDispersion = 10.0
-	dispCap = 12.0
-	doubtFactor = 1.0
+	// shiftMargin is the factor for the rise toward a neighboring hour, which is only an estimate.
+	shiftMargin = 1.2
+	// Smaller changes than these are not worth an alert, however certain they are.
+	minRateTolerance, minRatingTolerance = 0.03, 0.3
+	// maxTolerance is a share of the distance to the worst value, so that a total failure is never tolerated.
+	maxTolerance = 0.6
 )
 
 // usual describes a single observation in one hour, in the KPI's unit.
@@ -61,17 +56,42 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 	f := &forecast{known: true}
 	unit := scale.Worst - scale.Best
 	for hour, rate := range &rates {
-		tolerance := max(raised(rate, swings*swing)-rate, minTolerance)
+		tolerance := max(raised(rate, badDay*swing)-rate, scale.minTolerance())
 		// The rhythm shifts by an hour when the clocks change, and an office can open at half past.
 		shift := max(rates[wrap(hour-1)], rate, rates[wrap(hour+1)]) - rate
-		tolerance = max(tolerance, math.Hypot(tolerance, shiftFactor*shift)) + doubtFactor*doubts[hour]
+		tolerance = math.Hypot(tolerance, shiftMargin*shift) + doubts[hour]
+		limit := shift + maxTolerance*(1-rate-shift)
+		if tolerance > limit || isFirstTime(days, hour) {
+			tolerance = limit
+		}
 		f.hours[hour] = usual{
 			value:     scale.Best + unit*rate,
-			variance:  unit * unit * noise.dispersion * variance(rate),
-			tolerance: math.Abs(unit) * min(tolerance, maxTolerance*(1-rate)),
+			variance:  square(unit) * noise.dispersion * variance(rate),
+			tolerance: math.Abs(unit) * max(tolerance, 0),
 		}
 	}
 	return f
+}
+
+// minTolerance returns the smallest tolerance as a share of the scale.
+func (s Scale) minTolerance() float64 {
+	if s == Rating {
+		return minRatingTolerance / (s.Best - s.Worst)
+	}
+	return minRateTolerance
+}
+
+// isFirstTime reports whether a new profile has not seen an hour of the day yet.
+func isFirstTime(days []lesson, hour int) bool {
+	if len(days) > firstDays {
+		return false
+	}
+	for i := range days {
+		if days[i].hours[hour].size > 0 {
+			return false
+		}
+	}
+	return true
 }
 
 // raised returns a rate whose log-odds are higher by the given amount.
@@ -81,6 +101,6 @@ func raised(rate, logOdds float64) float64 {
 }
 
 // variance returns the variance of one observation that fails with the given probability.
-func variance(rate float64) float64 { return max(rate*(1-rate), minRate) }
+func variance(rate float64) float64 { return max(rate*(1-rate), minVariance) }
 
 func wrap(hour int) int { return (hour + hoursPerDay) % hoursPerDay }

@@ -31,7 +31,7 @@ type noise struct {
 }
 
 func measureNoise(scale Scale, days []*lesson, daily *rhythm) noise {
-	dispersion := min(measureDispersion(days, daily), maxDispersion)
+	dispersion := measureDispersion(days, daily)
 	if scale == Rate {
 		dispersion = max(dispersion, 1)
 	}
@@ -40,7 +40,12 @@ func measureNoise(scale Scale, days []*lesson, daily *rhythm) noise {
 
 // measureDispersion compares each hour with the previous one, so that a good or bad day makes no difference.
 func measureDispersion(days []*lesson, daily *rhythm) float64 {
-	sum, pairs := dispPrior, dispPrior
+	const (
+		assumedPairs = 20.0 // pairs of hours with a dispersion of 1
+		maxRatio     = 12   // limits the influence of a short incident
+	)
+	sum := assumedPairs
+	pairs := assumedPairs
 	for _, d := range days {
 		var previous residual
 		for hour := range hoursPerDay {
@@ -51,32 +56,44 @@ func measureDispersion(days []*lesson, daily *rhythm) float64 {
 			if previous.variance > 0 {
 				difference := r.excess*previous.variance - previous.excess*r.variance
 				ratio := square(difference) / (r.variance * previous.variance * (r.variance + previous.variance))
-				sum += min(ratio, dispCap)
+				sum += min(ratio, maxRatio)
 				pairs++
 			}
 			previous = r
 		}
 	}
-	return sum / pairs * (1 + 1/float64(len(days)))
+	return sum / pairs * uncertainty(days)
 }
 
+// measureSwing measures how far parts of a day are from the daily rhythm, beyond chance. A part with few observations
+// says little about that, so a small bot keeps a swing near the assumed one.
 func measureSwing(days []*lesson, daily *rhythm, dispersion float64) float64 {
-	prior := square(priorSwing) * min(dispersion, 1)
-	sum, weights := priorDays*prior, priorDays
+	const (
+		assumedSwing = 0.22 // counts as much as one busy day
+		minSwing     = 0.09
+		partLength   = 4 // hours
+	)
+	assumed := square(assumedSwing) * min(dispersion, 1)
+	sum := assumed
+	weights := 1.0
 	for _, d := range days {
-		var r residual
+		var part residual
 		for hour := range hoursPerDay {
-			r.add(d.residual(hour, daily))
-			if (hour+1)%int(blockHours) == 0 && r.variance > 0 {
-				chance := dispersion / r.variance
-				weight := square(prior/(prior+chance)) * blockHours / 24
-				sum += weight * (square(r.logOdds()) - chance)
-				weights += weight * (1 - 1/float64(len(days)))
-				r = residual{}
+			part.add(d.residual(hour, daily))
+			if (hour+1)%partLength != 0 || part.variance == 0 {
+				continue
 			}
+			chance := dispersion / part.variance
+			weight := square(assumed/(assumed+chance)) * partLength / hoursPerDay
+			sum += weight * (square(part.logOdds()) - chance)
+			weights += weight * (1 - 1/float64(len(days))) // the rhythm was fitted to these days
+			part = residual{}
 		}
 	}
-	return math.Sqrt(max(sum/weights, square(minSwing)) * (1 + 1/float64(len(days))))
+	return math.Sqrt(max(sum/weights, square(minSwing)) * uncertainty(days))
 }
+
+// uncertainty returns the factor by which a variance grows because the rhythm is estimated from the given days.
+func uncertainty(days []*lesson) float64 { return 1 + 1/float64(len(days)) }
 
 func square(v float64) float64 { return v * v }

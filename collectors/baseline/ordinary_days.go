@@ -41,28 +41,36 @@ func lessonsOf(dst []lesson, scale Scale, days []day) []lesson {
 	return dst
 }
 
-// ordinaryDays returns the days whose rate is near the median day's. This leaves out incidents and holidays.
-//
-// The latest week has no say in the median, unless it is the first. A lasting change therefore becomes usual
-// after 18 days, when it covers half of the other three weeks.
+// ordinaryDays returns the settled days whose rate is near the median day's. This leaves out incidents and holidays.
+// A lasting change becomes usual after 18 days, when it covers half of the three settled weeks.
 func ordinaryDays(days []lesson) []*lesson {
-	settled := days[:max(len(days)-daysPerWeek, min(len(days), daysPerWeek))]
-	center := medianOf(settled, sample.rate)
-	spread := func(s sample) float64 {
+	const (
+		outlier  = 3.5  // distance from the median, in standard deviations
+		minSwing = 0.15 // in log-odds
+		minDays  = 4    // with fewer days, of which the first is incomplete, the median says nothing
+	)
+	voters := settled(days, daysPerWeek)
+	center := medianOf(voters, sample.rate)
+	distance := func(s sample) float64 {
 		v := variance((center + s.rate()) / 2)
-		return math.Sqrt(v/s.size + minSpread*minSpread*v*v)
+		return math.Abs(s.rate()-center) / math.Sqrt(v/s.size+square(minSwing*v))
 	}
-	distance := func(s sample) float64 { return math.Abs(s.rate()-center) / spread(s) }
 	// For a normal distribution, the standard deviation is 1.5 times the median distance.
-	limit := outlier * max(1, 1.5*medianOf(settled, distance))
+	limit := outlier * max(1, 1.5*medianOf(voters, distance))
 
 	ordinary := make([]*lesson, 0, len(days))
-	for i := range days {
-		if distance(days[i].total) <= limit {
+	for i := range settled(days, 2*daysPerWeek) {
+		if len(days) < minDays || distance(days[i].total) <= limit {
 			ordinary = append(ordinary, &days[i])
 		}
 	}
 	return ordinary
+}
+
+// settled leaves out the latest week, so that an incident does not become usual while it lasts. It keeps at least
+// the given number of days, because a young profile has no others.
+func settled(days []lesson, atLeast int) []lesson {
+	return days[:max(len(days)-daysPerWeek, min(len(days), atLeast))]
 }
 
 // medianOf returns the median of a value of each day. A day with few observations has less weight.

@@ -13,6 +13,7 @@ import (
 const (
 	hoursPerDay = 24
 	daysPerWeek = 7
+	firstDays   = 2 // the first 24 hours of a profile fall on two dates
 	// Days is the number of days that a profile learns from. Days without observations do not count.
 	Days = 4 * daysPerWeek
 )
@@ -111,7 +112,7 @@ func (p *Profile) startHour(hour int64) {
 }
 
 // isNew reports whether the profile has not seen a whole day yet.
-func (p *Profile) isNew() bool { return len(p.past) < 2 }
+func (p *Profile) isNew() bool { return len(p.past) < firstDays }
 
 // lessons returns the days to learn from. A new profile also learns from the hours of today that have ended.
 func (p *Profile) lessons() []day {

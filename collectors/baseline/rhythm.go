@@ -17,7 +17,8 @@ func dailyRhythm(days []*lesson, overall float64) (rates rhythm) {
 			hours[hour].add(s)
 		}
 	}
-	assumed := hourPrior / variance(overall)
+	const assumedFailures = 5
+	assumed := assumedFailures / variance(overall)
 	for hour, own := range &hours {
 		nearby := sample{assumed, assumed * overall}
 		for offset := -2; offset <= 2; offset++ {
@@ -43,8 +44,9 @@ func onWeekdayOf(days []lesson, number int64) (same []*lesson) {
 // on its own, so a weekend can begin at any time.
 //
 // An hour moves by the median of its differences in those weeks and of no difference at all. A difference therefore counts
-// in full only if it has recurred. The second result says by how much each rate is too low if the lesser evidence is right.
+// in full only if it has recurred. The second result says by how much each rate may be too low.
 func weeklyRhythm(weeks []*lesson, daily *rhythm, n noise) (rates, doubts rhythm) {
+	const unsure = 0.4 // the share by which an adjustment can be wrong, because it rests on few weeks
 	differences := make([]float64, 0, Days+1)
 	for hour, rate := range daily {
 		differences = append(differences[:0], 0)
@@ -55,7 +57,7 @@ func weeklyRhythm(weeks []*lesson, daily *rhythm, n noise) (rates, doubts rhythm
 		lower := differences[(len(differences)-1)/2]
 		upper := differences[len(differences)/2]
 		rates[hour] = min(max(rate+(lower+upper)/2, 0), 1)
-		doubts[hour] = (upper - lower) / 2
+		doubts[hour] = (upper-lower)/2 + unsure*math.Abs(rates[hour]-rate)
 	}
 	return rates, doubts
 }
@@ -63,13 +65,13 @@ func weeklyRhythm(weeks []*lesson, daily *rhythm, n noise) (rates, doubts rhythm
 // differenceAround returns by how much the day's rate was above the daily rhythm in an hour. It includes as many
 // neighboring hours as it needs, and discounts a difference that noise could explain.
 func (l *lesson) differenceAround(hour int, daily *rhythm, n noise) float64 {
-	const maxReach = 5
+	const maxReach, enoughFailures = 5, 10
 	r := l.residual(hour, daily)
-	for reach := 1; reach <= maxReach && r.variance < weeklySample*n.dispersion; reach++ {
+	for reach := 1; reach <= maxReach && r.variance < enoughFailures*n.dispersion; reach++ {
 		r.add(l.residual(wrap(hour-reach), daily))
 		r.add(l.residual(wrap(hour+reach), daily))
 	}
-	explained := weeklyDoubt * (n.dispersion*r.variance + square(n.swing*r.variance))
+	explained := 2 * (n.dispersion*r.variance + square(n.swing*r.variance))
 	if r.variance == 0 || square(r.excess) <= explained {
 		return 0
 	}
