@@ -112,7 +112,7 @@ func (a *Alerts) UnmarshalYAML(decode func(any) error) error {
 		read[v.Type().Field(i).Name] = settingsIn(v.Field(i))
 	}
 	*a = read
-	return nil
+	return read.markChosen(decode)
 }
 
 func settingsIn(v reflect.Value) settings {
@@ -200,7 +200,7 @@ func (b *builder) overrideOrder(key string) []int {
 	var direct, indirect []int
 	general := b.given.Alerts[key]
 	for i, o := range b.given.Overrides {
-		if reflect.DeepEqual(o.Alerts[key], general) {
+		if sameValues(o.Alerts[key], general) {
 			indirect = append(indirect, i)
 		} else {
 			direct = append(direct, i)

@@ -26,9 +26,9 @@ var usualWindows = []usualWindow{
 	{length: hour, variance: 1.2, tolerance: 1.1},
 	{length: 3 * hour, variance: 1, tolerance: 1},
 	{length: 8 * hour, step: 10 * minute, variance: 0.9, tolerance: 1},
-	{length: day, step: 30 * minute, variance: 0.7, tolerance: 0.9},
-	{length: severalDays, step: hour, variance: 0.5, tolerance: 0.7},
-	{length: week, step: 2 * hour, variance: 0.5, tolerance: 0.7},
+	{length: day, step: 30 * minute, variance: 0.7, tolerance: 1},
+	{length: severalDays, step: hour, variance: 0.4, tolerance: 0.8},
+	{length: week, step: 2 * hour, variance: 0.3, tolerance: 0.8},
 }
 
 // severalDays is how old the counters must be before the factors of the two longest windows are justified.

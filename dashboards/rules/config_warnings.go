@@ -44,6 +44,7 @@ func (c *Config) Check(w *Warnings) error {
 			}
 		}
 	}
+	c.warnAboutSensitivities(w)
 	return nil
 }
 

@@ -46,7 +46,7 @@ const (
 
 // segmentMargin raises the deviation at which a segment fires, because a bot can have hundreds of segments, and
 // each of them can cause a false alarm.
-const segmentMargin = 0.4
+const segmentMargin = 0.3
 
 // segmentUnhealthy adds the rules for BotSegmentUnhealthy. Each rule covers both rates, so that they
 // share the query for the number of chats.

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -90,4 +91,74 @@ func isTuned(s, defaults settings) bool {
 		}
 	}
 	return false
+}
+
+// markChosen sets [Rate.Chosen] for the alerts whose threshold or severity is in the YAML.
+func (a Alerts) markChosen(decode func(any) error) error {
+	var written map[string]any
+	if err := decode(&written); err != nil {
+		return err
+	}
+	for key, value := range written {
+		named, _ := value.(map[string]any)
+		if _, ok := a[key].(Rate); ok && (named["above"] != nil || named["severity"] != nil) {
+			a.set(key, "Chosen", true)
+		}
+	}
+	return nil
+}
+
+// sameValues reports whether two settings have equal values, whether or not the user wrote them.
+func sameValues(a, b settings) bool {
+	values := func(s settings) settings {
+		if rate, ok := s.(Rate); ok {
+			rate.Chosen = false
+			return rate
+		}
+		return s
+	}
+	return reflect.DeepEqual(values(a), values(b))
+}
+
+// warnAboutSensitivities says where the sensitivity "auto" does not mean "normal".
+func (c *Config) warnAboutSensitivities(w *Warnings) {
+	general := c.Alerts.effectsOfAuto()
+	for _, key := range slices.Sorted(maps.Keys(general)) {
+		w.Add("rules.alerts."+key+".sensitivity", sensitivityAuto, general[key])
+	}
+	for i, o := range c.Overrides {
+		own := o.Alerts.effectsOfAuto()
+		for _, key := range slices.Sorted(maps.Keys(own)) {
+			if own[key] != general[key] {
+				w.Add(fmt.Sprintf("rules.overrides[%d].alerts.%s.sensitivity", i, key), sensitivityAuto, own[key])
+			}
+		}
+	}
+}
+
+// effectsOfAuto returns advice for each alert whose sensitivity "auto" does not mean "normal".
+func (a Alerts) effectsOfAuto() map[string]string {
+	effects := map[string]string{}
+	for key, s := range a.resolveSensitivity() {
+		if s.common().Disabled || sensitivityOf(a[key]) != sensitivityAuto {
+			continue
+		}
+		switch sensitivityOf(s) {
+		case sensitivityOff:
+			effects[key] = "your other settings therefore switch the comparison with usual values off; " +
+				"set it to normal to keep that comparison, or to off to remove this warning"
+		case sensitivityAuto:
+			effects[key] = "the alert is therefore critical only above its fixed threshold, and a warning if the rate is just " +
+				"worse than usual; set it to normal to make both critical"
+		}
+	}
+	return effects
+}
+
+// sensitivityOf returns the sensitivity of an alert, or "" if it has no such setting.
+func sensitivityOf(s settings) string {
+	if s, ok := s.(adaptiveSettings); ok {
+		return s.adaptive().Sensitivity
+	}
+	return ""
 }
