@@ -61,8 +61,8 @@ spec:
               or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: handover
@@ -74,9 +74,9 @@ spec:
               or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: handover
@@ -497,8 +497,8 @@ spec:
               or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: fallback
@@ -510,9 +510,9 @@ spec:
               or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: fallback
@@ -721,8 +721,8 @@ spec:
               or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: abandonment
@@ -734,9 +734,9 @@ spec:
               or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: abandonment
@@ -952,8 +952,8 @@ spec:
               or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: segment_outcome
@@ -965,9 +965,9 @@ spec:
               or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: segment_outcome
@@ -1049,7 +1049,7 @@ spec:
         - alert: BotSegmentUnhealthy
           expr: |-
             group by (job, bot, channel, segment, outcome) (
-              window:bot_baseline:deviation{kpi="segment_outcome"} > 1.4
+              window:bot_baseline:deviation{kpi="segment_outcome"} > 1.3
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
               unless on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1
@@ -1125,8 +1125,8 @@ spec:
               or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: negative_feedback
@@ -1138,9 +1138,9 @@ spec:
               or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: negative_feedback
@@ -1415,8 +1415,8 @@ spec:
               or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: csat
@@ -1428,9 +1428,9 @@ spec:
               or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: csat
@@ -1658,8 +1658,8 @@ spec:
               or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: llm_errors
@@ -1671,9 +1671,9 @@ spec:
               or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: llm_errors
@@ -1924,8 +1924,8 @@ spec:
               or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: tool_errors
@@ -1937,9 +1937,9 @@ spec:
               or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: tool_errors

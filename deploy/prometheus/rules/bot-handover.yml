@@ -54,8 +54,8 @@ groups:
             or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: handover
@@ -67,9 +67,9 @@ groups:
             or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: handover

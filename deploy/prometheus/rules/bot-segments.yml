@@ -54,8 +54,8 @@ groups:
             or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: segment_outcome
@@ -67,9 +67,9 @@ groups:
             or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: segment_outcome
@@ -151,7 +151,7 @@ groups:
       - alert: BotSegmentUnhealthy
         expr: |-
           group by (job, bot, channel, segment, outcome) (
-            window:bot_baseline:deviation{kpi="segment_outcome"} > 1.4
+            window:bot_baseline:deviation{kpi="segment_outcome"} > 1.3
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
             unless on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1

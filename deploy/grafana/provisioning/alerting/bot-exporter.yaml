@@ -53,7 +53,7 @@ groups:
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 1
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
@@ -62,23 +62,23 @@ groups:
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 0.35
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 0.35
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
               instant: true
               intervalMs: 60000
@@ -162,7 +162,7 @@ groups:
                 + sum by (job, bot, channel) (1.1 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) / 2
                 >= 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
                 unless sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) / 2
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) / 2
                 >= 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
               instant: true
               intervalMs: 60000
@@ -248,17 +248,17 @@ groups:
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
                 * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
                 * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
                 * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3
               instant: true
               intervalMs: 60000
@@ -855,7 +855,7 @@ groups:
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 1
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
@@ -864,23 +864,23 @@ groups:
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 0.35
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 0.35
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
               instant: true
               intervalMs: 60000
@@ -1052,7 +1052,7 @@ groups:
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 1
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
@@ -1061,23 +1061,23 @@ groups:
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 0.35
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 0.35
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
               instant: true
               intervalMs: 60000
@@ -1227,25 +1227,25 @@ groups:
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]))
-                + sum by (job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])) ^ 2)) > 1.4
+                + sum by (job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])) ^ 2)) > 1.3
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h])) > 0)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]))
-                + sum by (job, bot, channel, segment, outcome) (1.1 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])) ^ 2)) > 1.4
+                + sum by (job, bot, channel, segment, outcome) (1.1 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])) ^ 2)) > 1.3
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h])) > 0)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
-                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 1.4
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 1.3
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m])) > 0 < 2000)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
-                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 1.4
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 1.3
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
@@ -1255,7 +1255,7 @@ groups:
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
-                + sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 1.4
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 1.3
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
@@ -1264,23 +1264,23 @@ groups:
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
-                + sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 1.4
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
+                + sum by (job, bot, channel, segment, outcome) (0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 1.3
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
-                + sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 0.35
+                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 0.35
                 and on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]))
-                + sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])) ^ 2)) > 1.4
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]))
+                + sum by (job, bot, channel, segment, outcome) (0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])) ^ 2)) > 1.3
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.5 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
-                + sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 0.35
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
+                + sum by (job, bot, channel, segment, outcome) (0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 0.35
                 and on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
               instant: true
               intervalMs: 60000
@@ -1386,7 +1386,7 @@ groups:
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 1
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
@@ -1395,23 +1395,23 @@ groups:
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 0.35
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 0.35
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
               instant: true
               intervalMs: 60000
@@ -1659,7 +1659,7 @@ groups:
                 and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
                 / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 1
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
                 / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
@@ -1668,23 +1668,23 @@ groups:
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 1
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
                 / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 0.35
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[7d:2h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h])) ^ 2)) > 1
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 0.35
+                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
               instant: true
               intervalMs: 60000
@@ -2221,7 +2221,7 @@ groups:
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 1
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
@@ -2230,23 +2230,23 @@ groups:
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 0.35
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h])) ^ 2)) > 1
                 and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
                 - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.5 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
-                + sum by (job, bot, channel) (0.7 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 0.35
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
+                + sum by (job, bot, channel) (0.8 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 0.35
                 and on (job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
               instant: true
               intervalMs: 60000
@@ -2503,7 +2503,7 @@ groups:
                 and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
                 - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
-                + sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 1
+                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 1
                 and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
                 - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
@@ -2512,23 +2512,23 @@ groups:
                 / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
                 - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
-                + sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
+                + sum by (job, bot, channel, tool) (0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 1
                 and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
                 - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
                 / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
-                + sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 0.35
+                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 0.35
                 and on (job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
                 or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
                 / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
                 - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]))
-                + sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h])) ^ 2)) > 1
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]))
+                + sum by (job, bot, channel, tool) (0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h])) ^ 2)) > 1
                 and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
                 - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.5 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
-                + sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 0.35
+                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
+                + sum by (job, bot, channel, tool) (0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 0.35
                 and on (job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
               instant: true
               intervalMs: 60000
