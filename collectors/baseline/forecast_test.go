@@ -72,7 +72,7 @@ func TestOfficeHoursAreLearnedInAnyTimeZoneAndWithAnyWeekend(t *testing.T) {
 			}
 			for hour := 28 * 24; hour < 35*24; hour++ {
 				got := usualAfter(hour, rate)
-				assert.InDelta(t, rate(hour), got.Expected, 0.06, "hour %d", hour)
+				require.InDelta(t, rate(hour), got.Expected, 0.03, "hour %d", hour)
 				assert.Greater(t, got.Expected+got.Tolerance, max(rate(hour-1), rate(hour+1)), "hour %d after the clocks change", hour)
 			}
 		})

@@ -65,33 +65,65 @@ func measureDispersion(days []*lesson, daily *rhythm) float64 {
 	return sum / pairs * uncertainty(days)
 }
 
-// measureSwing measures how far parts of a day are from the daily rhythm, beyond chance. A part with few observations
-// says little about that, so a small bot keeps a swing near the assumed one.
+// measureSwing measures how far the parts of a day are from the daily rhythm. A marked weekend would pass for a
+// swing, so the differences between consecutive weeks limit the result.
 func measureSwing(days []*lesson, daily *rhythm, dispersion float64) float64 {
 	const (
-		assumedSwing = 0.22 // counts as much as one busy day
-		minSwing     = 0.09
-		partLength   = 4 // hours
+		minSwing        = 0.09
+		maxWeeklyFactor = 4 // leaves room for a weekend that is too mild to be learned
 	)
-	assumed := square(assumedSwing) * min(dispersion, 1)
-	sum := assumed
-	weights := 1.0
+	fromRhythm := newSwingEstimate(dispersion)
+	betweenWeeks := newSwingEstimate(dispersion)
+	var lastWeek [daysPerWeek][partsPerDay]residual
 	for _, d := range days {
-		var part residual
-		for hour := range hoursPerDay {
-			part.add(d.residual(hour, daily))
-			if (hour+1)%partLength != 0 || part.variance == 0 {
+		for i, part := range d.parts(daily) {
+			if part.variance == 0 {
 				continue
 			}
 			chance := dispersion / part.variance
-			weight := square(assumed/(assumed+chance)) * partLength / hoursPerDay
-			sum += weight * (square(part.logOdds()) - chance)
-			weights += weight * (1 - 1/float64(len(days))) // the rhythm was fitted to these days
-			part = residual{}
+			fromRhythm.add(square(part.logOdds()), chance)
+			earlier := &lastWeek[uint64(d.number)%daysPerWeek][i]
+			if earlier.variance > 0 {
+				betweenWeeks.add(square(part.logOdds()-earlier.logOdds())/2, (chance+dispersion/earlier.variance)/2)
+			}
+			*earlier = part
 		}
 	}
-	return math.Sqrt(max(sum/weights, square(minSwing)) * uncertainty(days))
+	// The rhythm was fitted to these days, so they are closer to it than to the true rates.
+	squared := fromRhythm.squared() * uncertainty(days)
+	if len(days) > daysPerWeek {
+		squared = min(squared, maxWeeklyFactor*betweenWeeks.squared())
+	}
+	return math.Sqrt(max(squared, square(minSwing)) * uncertainty(days))
 }
+
+const partsPerDay = 6
+
+func (l *lesson) parts(daily *rhythm) (parts [partsPerDay]residual) {
+	for hour := range hoursPerDay {
+		parts[hour*partsPerDay/hoursPerDay].add(l.residual(hour, daily))
+	}
+	return parts
+}
+
+// swingEstimate is a weighted average of squared differences in log-odds. It starts with one day of an assumed
+// swing. A small bot stays near that value, because chance hides its swing.
+type swingEstimate struct{ assumed, sum, weight float64 }
+
+func newSwingEstimate(dispersion float64) swingEstimate {
+	const assumedSwing = 0.22
+	assumed := square(assumedSwing) * min(dispersion, 1)
+	return swingEstimate{assumed: assumed, sum: assumed, weight: 1}
+}
+
+// add takes the squared difference of one part of a day, and the variance that chance contributes to it.
+func (e *swingEstimate) add(squared, chance float64) {
+	weight := square(e.assumed/(e.assumed+chance)) / partsPerDay
+	e.sum += weight * (squared - chance)
+	e.weight += weight
+}
+
+func (e *swingEstimate) squared() float64 { return e.sum / e.weight }
 
 // uncertainty returns the factor by which a variance grows because the rhythm is estimated from the given days.
 func uncertainty(days []*lesson) float64 { return 1 + 1/float64(len(days)) }
