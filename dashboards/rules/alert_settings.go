@@ -137,9 +137,9 @@ type Score struct {
 type ScoreDrop struct {
 	Common   `yaml:",inline"`
 	Adaptive `yaml:",inline"`
-	Window   Duration `yaml:"window" doc:"Time window to evaluate if sensitivity is off."`
+	Window   Duration `yaml:"window" doc:"Time window to compare with the previous window."`
 	Before   int      `yaml:"before" deprecated:"0.2.0" doc:"The alert always compares with the previous window."`
-	Points   float64  `yaml:"points" most:"4" lenient:"true" doc:"Threshold for the drop if sensitivity is off, in points on the scale from 1 to 5."`
+	Points   float64  `yaml:"points" most:"4" lenient:"true" doc:"Threshold for the drop between the windows, in points on the scale from 1 to 5."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of CSAT ratings in each of the two periods."`
 }
 

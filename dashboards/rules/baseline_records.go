@@ -23,12 +23,12 @@ type usualWindow struct {
 
 var usualWindows = []usualWindow{
 	{length: 20 * minute, variance: 1.3, tolerance: 1.2},
-	{length: hour, variance: 1.2, tolerance: 1.1},
+	{length: hour, variance: 1.3, tolerance: 1.2},
 	{length: 3 * hour, variance: 1, tolerance: 1},
 	{length: 8 * hour, step: 10 * minute, variance: 0.9, tolerance: 1},
-	{length: day, step: 30 * minute, variance: 0.7, tolerance: 1},
-	{length: severalDays, step: hour, variance: 0.4, tolerance: 0.8},
-	{length: week, step: 2 * hour, variance: 0.3, tolerance: 0.8},
+	{length: day, step: 30 * minute, variance: 0.7, tolerance: 0.9},
+	{length: severalDays, step: hour, variance: 0.4, tolerance: 0.75},
+	{length: week, step: 2 * hour, variance: 0.3, tolerance: 0.75},
 }
 
 // severalDays is how old the counters must be before the factors of the two longest windows are justified.
@@ -40,7 +40,7 @@ const (
 	// Chance explains more than that in a small sample, so these failures and rating points are always allowed.
 	spareFailures, sparePoints = 3, 5
 	// calmDeviation is the deviation below which a KPI is close to its usual value.
-	calmDeviation = 0.35
+	calmDeviation = 0.5
 	// recoveryFactor is the number of standard deviations by which a window must be better than the incident. It is high,
 	// because the variance rises in an incident, and a long incident has many chances to look recovered.
 	recoveryFactor = 5.5

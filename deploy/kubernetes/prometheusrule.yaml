@@ -57,7 +57,7 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]), "window", "20m", "", "")
-              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
+              or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
@@ -71,12 +71,12 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m]), "window", "20m", "", "")
-              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
+              or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: handover
@@ -117,7 +117,7 @@ spec:
             max by (job, bot, channel) (
               (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
               / window:bot_baseline:observations{kpi="handover"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.35)
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.5)
               and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
             )
           labels:
@@ -133,7 +133,7 @@ spec:
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
               )
               unless on (job, bot, channel) (
-                window:bot_baseline:deviation{kpi="handover"} < 0.35
+                window:bot_baseline:deviation{kpi="handover"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
                   + 5.5 * sqrt(window:bot_baseline:variance{kpi="handover"})
@@ -493,7 +493,7 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+              or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
@@ -507,12 +507,12 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+              or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: fallback
@@ -553,7 +553,7 @@ spec:
             max by (job, bot, channel) (
               (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
               / window:bot_baseline:observations{kpi="fallback"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.35)
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.5)
               and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
             )
           labels:
@@ -569,7 +569,7 @@ spec:
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
               )
               unless on (job, bot, channel) (
-                window:bot_baseline:deviation{kpi="fallback"} < 0.35
+                window:bot_baseline:deviation{kpi="fallback"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
                   + 5.5 * sqrt(window:bot_baseline:variance{kpi="fallback"})
@@ -717,7 +717,7 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+              or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
@@ -731,12 +731,12 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+              or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: abandonment
@@ -777,7 +777,7 @@ spec:
             max by (job, bot, channel) (
               (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
               / window:bot_baseline:observations{kpi="abandonment"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.35)
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.5)
               and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
             )
           labels:
@@ -793,7 +793,7 @@ spec:
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
               )
               unless on (job, bot, channel) (
-                window:bot_baseline:deviation{kpi="abandonment"} < 0.35
+                window:bot_baseline:deviation{kpi="abandonment"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
                   + 5.5 * sqrt(window:bot_baseline:variance{kpi="abandonment"})
@@ -948,7 +948,7 @@ spec:
           expr: |-
             sum by (job, bot, channel, segment, outcome, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+              or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
@@ -962,12 +962,12 @@ spec:
           expr: |-
             sum by (job, bot, channel, segment, outcome, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+              or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: segment_outcome
@@ -1014,7 +1014,7 @@ spec:
                 - window:bot_baseline:expected{kpi="segment_outcome"}
               )
               / window:bot_baseline:observations{kpi="segment_outcome"}
-              and topk by (job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.35)
+              and topk by (job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.5)
               and on (job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
             )
           labels:
@@ -1030,7 +1030,7 @@ spec:
                 and on (job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
               )
               unless on (job, bot, channel, segment, outcome) (
-                window:bot_baseline:deviation{kpi="segment_outcome"} < 0.35
+                window:bot_baseline:deviation{kpi="segment_outcome"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="segment_outcome"}
                   - window:bot_baseline:expected{kpi="segment_outcome"}
@@ -1121,7 +1121,7 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+              or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
@@ -1135,12 +1135,12 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+              or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: negative_feedback
@@ -1187,7 +1187,7 @@ spec:
                 - window:bot_baseline:expected{kpi="negative_feedback"}
               )
               / window:bot_baseline:observations{kpi="negative_feedback"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.35)
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.5)
               and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
             )
           labels:
@@ -1203,7 +1203,7 @@ spec:
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
               )
               unless on (job, bot, channel) (
-                window:bot_baseline:deviation{kpi="negative_feedback"} < 0.35
+                window:bot_baseline:deviation{kpi="negative_feedback"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="negative_feedback"}
                   - window:bot_baseline:expected{kpi="negative_feedback"}
@@ -1411,7 +1411,7 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[20m]), "window", "20m", "", "")
-              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
+              or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
@@ -1425,12 +1425,12 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[20m]), "window", "20m", "", "")
-              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
+              or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: csat
@@ -1466,7 +1466,7 @@ spec:
             max by (job, bot, channel) (
               (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
               / window:bot_baseline:observations{kpi="csat"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.35)
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.5)
               and on (job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
             )
           labels:
@@ -1482,7 +1482,7 @@ spec:
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
               )
               unless on (job, bot, channel) (
-                window:bot_baseline:deviation{kpi="csat"} < 0.35
+                window:bot_baseline:deviation{kpi="csat"} < 0.5
                 and (
                   window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
                   + 5.5 * sqrt(window:bot_baseline:variance{kpi="csat"})
@@ -1654,7 +1654,7 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
@@ -1668,12 +1668,12 @@ spec:
           expr: |-
             sum by (job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
-              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: llm_errors
@@ -1715,7 +1715,7 @@ spec:
             max by (job, bot, channel) (
               (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
               / window:bot_baseline:observations{kpi="llm_errors"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="llm_errors"} > 0.35)
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="llm_errors"} > 0.5)
               and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
             )
           labels:
@@ -1731,7 +1731,7 @@ spec:
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
               )
               unless on (job, bot, channel) (
-                window:bot_baseline:deviation{kpi="llm_errors"} < 0.35
+                window:bot_baseline:deviation{kpi="llm_errors"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"}
                   + 5.5 * sqrt(window:bot_baseline:variance{kpi="llm_errors"})
@@ -1920,7 +1920,7 @@ spec:
           expr: |-
             sum by (job, bot, channel, tool, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-              or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
               or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
               or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
@@ -1934,12 +1934,12 @@ spec:
           expr: |-
             sum by (job, bot, channel, tool, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-              or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+              or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-              or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-              or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+              or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+              or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
             )
           labels:
             kpi: tool_errors
@@ -1981,7 +1981,7 @@ spec:
             max by (job, bot, channel, tool) (
               (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
               / window:bot_baseline:observations{kpi="tool_errors"}
-              and topk by (job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.35)
+              and topk by (job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.5)
               and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
             )
           labels:
@@ -1997,7 +1997,7 @@ spec:
                 and on (job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
               )
               unless on (job, bot, channel, tool) (
-                window:bot_baseline:deviation{kpi="tool_errors"} < 0.35
+                window:bot_baseline:deviation{kpi="tool_errors"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
                   + 5.5 * sqrt(window:bot_baseline:variance{kpi="tool_errors"})

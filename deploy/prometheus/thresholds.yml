@@ -133,7 +133,7 @@ rules:
       severity: warning # One of critical, warning or info.
       for: 15m # How long the condition must be true before the alert fires.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
-      windows: [1h, 12h, 3d] # Time windows to evaluate if sensitivity is off. Longer windows cover the segments with fewer chats.
+      windows: [1h, 12h, 3d] # Time windows to compare with the previous week. Longer windows cover the segments with fewer chats.
       margin: 0.15 # Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%.
       min_count: 9 # Minimum number of affected chats. A higher value raises the threshold for small samples.
     # A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
@@ -166,9 +166,9 @@ rules:
       severity: warning # One of critical, warning or info.
       for: 1h # How long the condition must be true before the alert fires.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
-      window: 7d # Time window to evaluate if sensitivity is off.
+      window: 7d # Time window to compare with the previous window.
       before: 2 # Deprecated since 0.2.0 and has no effect. The alert always compares with the previous window.
-      points: 0.4 # Threshold for the drop if sensitivity is off, in points on the scale from 1 to 5.
+      points: 0.4 # Threshold for the drop between the windows, in points on the scale from 1 to 5.
       min_count: 200 # Minimum number of CSAT ratings in each of the two periods.
     # Users answer a much lower percentage of satisfaction surveys than before. The survey may be broken.
     # Fires as warning if the survey response rate in the last 1d is below 50% of the rate in the 7d before. At least 100 surveys must have been shown in each period.

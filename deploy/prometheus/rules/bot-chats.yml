@@ -119,7 +119,7 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+            or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
@@ -133,12 +133,12 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
-            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
+            or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: fallback
@@ -179,7 +179,7 @@ groups:
           max by (job, bot, channel) (
             (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
             / window:bot_baseline:observations{kpi="fallback"}
-            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.35)
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.5)
             and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
           )
         labels:
@@ -195,7 +195,7 @@ groups:
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
             )
             unless on (job, bot, channel) (
-              window:bot_baseline:deviation{kpi="fallback"} < 0.35
+              window:bot_baseline:deviation{kpi="fallback"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
                 + 5.5 * sqrt(window:bot_baseline:variance{kpi="fallback"})
@@ -343,7 +343,7 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+            or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
@@ -357,12 +357,12 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
-            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
+            or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: abandonment
@@ -403,7 +403,7 @@ groups:
           max by (job, bot, channel) (
             (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
             / window:bot_baseline:observations{kpi="abandonment"}
-            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.35)
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.5)
             and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
           )
         labels:
@@ -419,7 +419,7 @@ groups:
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
             )
             unless on (job, bot, channel) (
-              window:bot_baseline:deviation{kpi="abandonment"} < 0.35
+              window:bot_baseline:deviation{kpi="abandonment"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
                 + 5.5 * sqrt(window:bot_baseline:variance{kpi="abandonment"})

@@ -50,7 +50,7 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+            or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
@@ -64,12 +64,12 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
-            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
+            or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: negative_feedback
@@ -116,7 +116,7 @@ groups:
               - window:bot_baseline:expected{kpi="negative_feedback"}
             )
             / window:bot_baseline:observations{kpi="negative_feedback"}
-            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.35)
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.5)
             and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
           )
         labels:
@@ -132,7 +132,7 @@ groups:
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
             )
             unless on (job, bot, channel) (
-              window:bot_baseline:deviation{kpi="negative_feedback"} < 0.35
+              window:bot_baseline:deviation{kpi="negative_feedback"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="negative_feedback"}
                 - window:bot_baseline:expected{kpi="negative_feedback"}

@@ -50,7 +50,7 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]), "window", "20m", "", "")
-            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
+            or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
@@ -64,12 +64,12 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m]), "window", "20m", "", "")
-            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
+            or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: handover
@@ -110,7 +110,7 @@ groups:
           max by (job, bot, channel) (
             (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
             / window:bot_baseline:observations{kpi="handover"}
-            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.35)
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.5)
             and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
           )
         labels:
@@ -126,7 +126,7 @@ groups:
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
             )
             unless on (job, bot, channel) (
-              window:bot_baseline:deviation{kpi="handover"} < 0.35
+              window:bot_baseline:deviation{kpi="handover"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
                 + 5.5 * sqrt(window:bot_baseline:variance{kpi="handover"})

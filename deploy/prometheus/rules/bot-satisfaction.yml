@@ -106,7 +106,7 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[20m]), "window", "20m", "", "")
-            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
+            or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
@@ -120,12 +120,12 @@ groups:
         expr: |-
           sum by (job, bot, channel, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[20m]), "window", "20m", "", "")
-            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
+            or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: csat
@@ -161,7 +161,7 @@ groups:
           max by (job, bot, channel) (
             (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
             / window:bot_baseline:observations{kpi="csat"}
-            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.35)
+            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.5)
             and on (job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
           )
         labels:
@@ -177,7 +177,7 @@ groups:
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
             )
             unless on (job, bot, channel) (
-              window:bot_baseline:deviation{kpi="csat"} < 0.35
+              window:bot_baseline:deviation{kpi="csat"} < 0.5
               and (
                 window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
                 + 5.5 * sqrt(window:bot_baseline:variance{kpi="csat"})

@@ -50,7 +50,7 @@ groups:
         expr: |-
           sum by (job, bot, channel, segment, outcome, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+            or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
@@ -64,12 +64,12 @@ groups:
         expr: |-
           sum by (job, bot, channel, segment, outcome, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
-            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
+            or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: segment_outcome
@@ -116,7 +116,7 @@ groups:
               - window:bot_baseline:expected{kpi="segment_outcome"}
             )
             / window:bot_baseline:observations{kpi="segment_outcome"}
-            and topk by (job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.35)
+            and topk by (job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.5)
             and on (job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
           )
         labels:
@@ -132,7 +132,7 @@ groups:
               and on (job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
             )
             unless on (job, bot, channel, segment, outcome) (
-              window:bot_baseline:deviation{kpi="segment_outcome"} < 0.35
+              window:bot_baseline:deviation{kpi="segment_outcome"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="segment_outcome"}
                 - window:bot_baseline:expected{kpi="segment_outcome"}

@@ -50,7 +50,7 @@ groups:
         expr: |-
           sum by (job, bot, channel, tool, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(1.2 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
             or label_replace(0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
             or label_replace(0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
@@ -64,12 +64,12 @@ groups:
         expr: |-
           sum by (job, bot, channel, tool, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
-            or label_replace(1.1 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
+            or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m]), "window", "8h", "", "")
-            or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
-            or label_replace(0.8 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
+            or label_replace(0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m]), "window", "1d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h]), "window", "3d", "", "")
+            or label_replace(0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h]), "window", "7d", "", "")
           )
         labels:
           kpi: tool_errors
@@ -111,7 +111,7 @@ groups:
           max by (job, bot, channel, tool) (
             (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
             / window:bot_baseline:observations{kpi="tool_errors"}
-            and topk by (job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.35)
+            and topk by (job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.5)
             and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
           )
         labels:
@@ -127,7 +127,7 @@ groups:
               and on (job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
             )
             unless on (job, bot, channel, tool) (
-              window:bot_baseline:deviation{kpi="tool_errors"} < 0.35
+              window:bot_baseline:deviation{kpi="tool_errors"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
                 + 5.5 * sqrt(window:bot_baseline:variance{kpi="tool_errors"})
