@@ -1,0 +1,53 @@
+package rules
+
+import (
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// gradeEvidence keeps the threshold for an evaluation score almost four standard errors from its
+// earlier value, even if every score is 0 or 1.
+const gradeEvidence = 3.5
+
+// gradeChanged adds the rule for BotEvaluationScoreDropped. It fires on a change in either direction,
+// because a high score is bad for some evaluators, such as one that detects hallucinations.
+func (sel selection) gradeChanged(s GradeChange) {
+	grade := collectors.AverageGrade
+	evaluator := collectors.Evaluator
+	current := sel.ratio(grade, s.Window, 0, evaluator)
+	verb := "changed"
+	if !s.enabled() {
+		verb = "fell"
+	}
+	a := Alert{
+		period: s.Window,
+		Summary: botChannelPrefix + "the average score from evaluator {{ $labels.evaluator }} " + verb + " by more than {points}, to " +
+			"{{ $value | printf \"%.2f\" }}.",
+		Description: "The alert compares the last {window:words} with the previous {before:words}. Scores range from 0 to 1, and " +
+			"the evaluator decides whether a high score is good. Either the responses of " + botChannelText + " changed, or " +
+			"the evaluator now scores them differently.",
+		Meaning: "An evaluator (a person or program that scores the bot's responses) gives clearly different scores than in the " +
+			"previous period.",
+	}
+	if !s.enabled() {
+		low := current.Compare("<", sel.ratio(grade, s.Before, s.Window, evaluator).Sub(promql.Number(s.Points)))
+		a.Expr = sel.withMinCountInBoth(low, grade, s.Window, s.Before, s.MinCount, evaluator)
+		a.Threshold = "the average score in the last {window} is more than {points} lower than in the {before} before. Each " +
+			"period must have at least {min_count} scores"
+		sel.addAlert(a)
+		return
+	}
+
+	scale := s.tolerance() * s.tolerance()
+	variance := round(s.Points * s.Points * scale)
+	evidence := round(gradeEvidence * scale)
+	scores := sel.count(grade.Denominator, s.Window, 0, evaluator).Where(">=", s.MinCount)
+	earlierScores := sel.count(grade.Denominator, s.Before, s.Window, evaluator).Where(">=", s.MinCount)
+	change := current.Sub(sel.count(grade.Numerator, s.Before, s.Window, evaluator).Div(earlierScores)).Func("abs")
+	tolerance := promql.Number(variance).Add(promql.Number(evidence).Div(scores)).Func("sqrt")
+
+	a.Expr = current.And(change.Compare(">", tolerance))
+	a.Threshold = "the average of the n scores in the last {window} is more than √(" + formatNumber(variance) + " + " +
+		formatNumber(evidence) + "/n) above or below the average in the {before} before. Each period must have at least {min_count} scores"
+	sel.addAlert(a)
+}
