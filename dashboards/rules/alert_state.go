@@ -15,7 +15,7 @@ var (
 	alertSeverity = metric.Label{Name: "severity"}
 	alertSeries   = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: []metric.Label{
 		metric.Bot, metric.Channel, alertName, alertState, alertWindow, alertBaseline, alertSeverity,
-		collectors.Tool, collectors.Segment, segmentOutcome,
+		collectors.Tool, collectors.Evaluator, collectors.Segment, segmentOutcome,
 	}}
 )
 
