@@ -147,22 +147,9 @@ func kpiAlerts() []alertSpec {
 		}.highOrUnusual),
 
 		// Satisfaction
-		ruleOverPeriod("BotCSATLow", Score{
+		alert("BotCSATLow", Score{
 			Common: Common{Severity: warning, For: hour}, Window: week, Below: 3.5, MinCount: 50,
-		}, func(sel selection, s Score) (promql.Expr, Duration) {
-			csat := collectors.AverageFirstScore
-			sel.recordLimit(collectors.AverageScore, s.Below, 0, s.MinCount)
-			low := sel.ratio(csat, s.Window, 0).Where("<", s.Below)
-			return sel.withMinCount(low, csat.Denominator, s.Window, 0, s.MinCount), s.Window
-		}, Alert{
-			Summary: botChannelPrefix + "the average CSAT rating is {{ $value | printf \"%.2f\" }} out of 5, below the " +
-				"threshold of {below}.",
-			Description: "In the last {window:words}, users of " + botChannelText + " gave an average rating of " +
-				"{{ $value | printf \"%.2f\" }} out of 5 in customer satisfaction (CSAT) surveys.",
-			Meaning: "The average rating in customer satisfaction (CSAT) surveys is low.",
-			Threshold: "the average CSAT rating in the last {window} is below {below}. That period must have at least " +
-				"{min_count} ratings",
-		}),
+		}, selection.csatLow),
 		alert("BotCSATDropped", ScoreDrop{
 			Common: Common{Severity: warning, For: hour}, Adaptive: automatic, Window: week, Before: 2, Points: 0.4, MinCount: 200,
 		}, selection.csatDropped),
