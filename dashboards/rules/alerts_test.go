@@ -120,12 +120,12 @@ var firingCases = []firingCase{
 	// weekend, and (4) a bot whose traffic stops after a week.
 	{"BotTrafficStopped", "1m", `bot_messages_total{sender="user"} 0+10x1800 18000x200`, []string{"30h"}, []string{"1810m"}},
 	{"BotTrafficStopped", "5m", `bot_messages_total{sender="user"} 0+5x360 1800x100`, []string{"1830m"}, []string{"1860m"}},
-	{"BotTrafficStopped", "30m", `bot_messages_total{sender="user"} 0x16 30+30x19 600x28 630+30x19 1200x400`, []string{"34h", "48h", "60h"}, nil},
-	{"BotTrafficStopped", "30m", `bot_messages_total{sender="user"} 0+90x340 30600x60`, []string{"169h"}, []string{"171h", "180h"}},
+	{"BotTrafficStopped", "10m", `bot_messages_total{sender="user"} 0x48 10+10x59 600x86 610+10x59 1200x400`, []string{"34h", "48h", "60h"}, nil},
+	{"BotTrafficStopped", "10m", `bot_messages_total{sender="user"} 0+30x1020 30600x180`, []string{"169h"}, []string{"171h", "180h"}},
 	// A public holiday causes only a warning, but an outage during the day is critical.
-	{"BotTrafficStopped critical", "15m", userMessages + counterSeries(9, 15*time.Minute, officeHours(90, 8)), []string{"202h30m", "204h", "209h"}, nil},
+	{"BotTrafficStopped critical", "10m", userMessages + counterSeries(9, 10*time.Minute, officeHours(90, 8)), []string{"202h30m", "204h", "209h"}, nil},
 	{"BotTrafficStopped warning", "15m", userMessages + counterSeries(9, 15*time.Minute, officeHours(90, 8)), []string{"200h"}, []string{"203h"}},
-	{"BotTrafficStopped critical", "15m", userMessages + counterSeries(9, 15*time.Minute, stoppingAt(8, 12, officeHours(90))), []string{"204h"}, []string{"205h"}},
+	{"BotTrafficStopped critical", "10m", userMessages + counterSeries(9, 10*time.Minute, stoppingAt(8, 12, officeHours(90))), []string{"204h"}, []string{"205h"}},
 	// For a bot with a few chats per day, the alert fires after three silent days that usually have
 	// chats. This also works for a bot that is used only on weekdays.
 	{"BotTrafficStopped warning", "1h", userMessages + counterSeries(16, time.Hour, stoppingAt(11, 12, func(int, int) float64 { return 0.5 })), []string{"335h"}, []string{"361h"}},

@@ -77,9 +77,26 @@ func (p *randomHistory) lowest(window, quantity, within, ago string) float64 {
 	return slices.Min(p.over(window, quantity, within, "30m", ago))
 }
 
-// highest emulates max_over_time(increase(...)) with a subquery step of one hour.
-func (p *randomHistory) highest(window, quantity, within string) float64 {
-	return slices.Max(p.over(window, quantity, within, "1h", "0s"))
+// silentFor reports whether nobody has written since the last sample before the window's third minute.
+func (p *randomHistory) silentFor(window string) bool {
+	first := p.now - p.samples(window) + p.samples("2m")
+	return p.sums["written"][first] == p.sums["written"][p.now]
+}
+
+// trafficStoppedToday returns the condition of a critical rule of BotTrafficStopped.
+func trafficStoppedToday(window string, above float64) func(*randomHistory) bool {
+	return func(p *randomHistory) bool {
+		today := 0.0
+		for hours := range 6 {
+			then := *p
+			then.now = (p.now/p.samples("1h") - hours) * p.samples("1h")
+			today = max(today, then.sampled("6h", "30m", "written", "0s"))
+		}
+		lastWeek := p.lowest("1h", "written", "3h", "9990m") > above && today > 3*above
+		yesterday := p.lowest("1h", "written", "3h", "1350m") > above && p.increase("6h", "written") > 3*above
+		afterCampaign := p.lowest("1h", "written", "3h", "20070m") < above/2 && p.increase("1h", "written", window) < above
+		return (lastWeek || yesterday) && !afterCampaign && p.silentFor(window)
+	}
 }
 
 // over emulates a subquery. It returns the increase for each window that ends on a multiple of step
@@ -199,16 +216,10 @@ var conditions = []condition{
 	{"BotCSATResponseCollapsed", "1h", "offered 5, voted 1.5", "bot_csat_offered_total=offered; bot_csat_score_count=voted", func(p *randomHistory) bool {
 		return p.increase("24h", "voted")/p.increase("24h", "offered") < 0.5*p.weekBefore("24h", "voted")/p.weekBefore("24h", "offered") && p.increase("24h", "offered") >= 100 && p.weekBefore("24h", "offered") >= 100
 	}},
-	{"BotTrafficStopped 8m", "2m", "written 25", messages, func(p *randomHistory) bool {
-		return (p.lowest("1h", "written", "3h", "9990m") > 500 && p.highest("6h", "written", "6h") > 1500 ||
-			p.lowest("1h", "written", "3h", "1350m") > 500 && p.increase("6h", "written") > 1500) && p.increase("8m", "written") == 0
-	}},
-	{"BotTrafficStopped 50m", "10m", "written 12", messages, func(p *randomHistory) bool {
-		return (p.lowest("1h", "written", "3h", "9990m") > 50 && p.highest("6h", "written", "6h") > 150 ||
-			p.lowest("1h", "written", "3h", "1350m") > 50 && p.increase("6h", "written") > 150) && p.increase("50m", "written") == 0
-	}},
+	{"BotTrafficStopped 8m", "2m", "written 25", messages, trafficStoppedToday("8m", 500)},
+	{"BotTrafficStopped 50m", "10m", "written 12", messages, trafficStoppedToday("50m", 50)},
 	{"BotTrafficStopped 3h", "30m", "written 12", messages, func(p *randomHistory) bool {
-		return (p.lowest("1h", "written", "3h", "9990m") > 15 || p.lowest("1h", "written", "3h", "1350m") > 15 && p.increase("6h", "written") > 15) && p.increase("3h", "written") == 0
+		return (p.lowest("1h", "written", "3h", "9990m") > 15 || p.lowest("1h", "written", "3h", "1350m") > 15 && p.increase("6h", "written") > 15) && p.silentFor("3h")
 	}},
 	{"BotTrafficStopped 3d", "8h", "written 3", messages, func(p *randomHistory) bool {
 		weekAgo, missing := p.over("24h", "written", "120h", "24h", day7), 0
@@ -217,7 +228,7 @@ var conditions = []condition{
 				missing++
 			}
 		}
-		return missing >= 3 && p.increase("72h", "written") == 0
+		return missing >= 3 && p.silentFor("72h")
 	}},
 	{"BotModelErrorsHigh 15m", "3m", "fine 14, failed 1.5", calls, func(p *randomHistory) bool {
 		all := p.increase("15m", "fine") + p.increase("15m", "failed")

@@ -27,7 +27,7 @@ type NoTraffic struct {
 	QuietAbove  float64  `yaml:"quiet_above" doc:"A day counts toward quiet_window if it had more messages than this a week earlier."`
 
 	LowVolume float64 `yaml:"low_volume" deprecated:"0.2.0"`
-	Weeks     int     `yaml:"weeks" deprecated:"0.2.0" doc:"The alert looks back one week at most."`
+	Weeks     int     `yaml:"weeks" deprecated:"0.2.0" doc:"The alert looks back two weeks at most."`
 	MuteDays  []Date  `yaml:"mute_days" doc:"Dates on which the alert does not fire, such as 2026-04-06, or 12-25 for every year."`
 	TimeZone  string  `yaml:"time_zone" doc:"IANA time zone for mute_days, such as Europe/Rome."`
 }
@@ -46,49 +46,120 @@ func (s NoTraffic) validate() error {
 // full severity only if traffic was roughly normal earlier today. Otherwise, and for small bots, it
 // has the next lower severity.
 func (sel selection) trafficStopped(s NoTraffic) {
-	messages := collectors.MessagesOfUsers.Numerator
-	before := func(d Duration, threshold float64) promql.Expr {
-		return sel.minCountAround(messages, hour, d).Where(">", threshold)
+	t := trafficAlert{sel, s, collectors.MessagesOfUsers.Numerator}
+	t.addUrgent(s.BusyWindow, s.BusyAbove)
+	t.addUrgent(s.Window, s.Above)
+	t.s.Severity = lowerSeverity(s.Severity)
+	t.addSmall()
+	t.addQuiet()
+}
+
+// trafficAlert builds the rules of BotTrafficStopped.
+type trafficAlert struct {
+	sel      selection
+	s        NoTraffic
+	messages collectors.Count
+}
+
+// perHour returns the messages per hour around an earlier time.
+func (t trafficAlert) perHour(ago Duration) promql.Expr {
+	return t.sel.minCountAround(t.messages, hour, ago)
+}
+
+func (t trafficAlert) inLast(w Duration) promql.Expr { return t.sel.count(t.messages, w, 0) }
+
+func (t trafficAlert) addUrgent(w Duration, above float64) {
+	// Use the busiest recent 6-hour window, so that this condition stays true several hours into an outage.
+	today := t.sel.scope.Count(t.messages, "6h:30m", "", perBot...).Over("max_over_time", "6h", "1h")
+	lastWeek := t.perHour(week).Where(">", above).And(today.Where(">", 3*above))
+	yesterday := t.perHour(day).Where(">", above).And(t.inLast(6*hour).Where(">", 3*above))
+	// If this time was quiet two weeks ago, and so was the hour before the silence, the busy day was an exception.
+	hourBefore := t.sel.count(t.messages, hour, w)
+	afterCampaign := t.perHour(2*week).Where("<", above/2).And(hourBefore.Where("<", above))
+	t.addHourly(w, above, lastWeek.Or(yesterday).Unless(afterCampaign), ". The bot must also have had traffic earlier in the day. "+
+		"If it had less than half that rate at this time two weeks ago, it must have reached the rate in the hour before the silence")
+}
+
+func (t trafficAlert) addSmall() {
+	above := t.s.SmallAbove
+	yesterday := t.perHour(day).Where(">", above).And(t.inLast(6*hour).Where(">", above))
+	t.addHourly(t.s.SmallWindow, above, t.perHour(week).Where(">", above).Or(yesterday), "")
+}
+
+func (t trafficAlert) addHourly(w Duration, above float64, expected promql.Expr, alsoRequired string) {
+	t.add(w, expected, `it usually gets at least {{ $value | printf "%.0f" }} per hour at this time`,
+		fmt.Sprintf("At this time yesterday or last week, the bot must have received more than %s messages per hour%s",
+			formatNumber(above), alsoRequired))
+}
+
+func (t trafficAlert) addQuiet() {
+	const weekend = 2 * day
+	w := t.s.QuietWindow
+	missed := t.sel.count(t.messages, day, week).Where(">", t.s.QuietAbove).Unless(t.inLast(day).Where(">", 0))
+	expected := missed.Over("count_over_time", (w+weekend).window(), day.window()).Where(">=", float64(w/day))
+	t.add(w, expected, "it got messages on {{ $value }} of the same weekdays a week earlier",
+		fmt.Sprintf("On the same weekdays a week earlier, the bot must have received more than %s messages per day",
+			formatNumber(t.s.QuietAbove)))
+}
+
+// add adds the rule for one window. The query expected has a result if the window should have messages.
+func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold string) {
+	stopped := t.silent(expected, w)
+	stateful := stopped.Unless(t.reportedByOthers(w), perBot...).Or(t.stillDown(w))
+	t.sel.addAlert(Alert{
+		Window: w.String(), Module: "traffic", Settings: t.s, period: w,
+		Expr: t.unlessMuted(stopped, w), Stateful: t.unlessMuted(stateful, w),
+		Summary: botChannelPrefix + "no user messages for " + w.amount() + ", although " + usual + ".",
+		// The value 1 comes from stillDown, which does not know the usual traffic.
+		facts:       botChannelPrefix + "no user messages for " + w.amount() + " or more{{ if gt $value 1.0 }}, although " + usual + "{{ end }}.",
+		Description: "Either users cannot reach " + botChannelText + ", or its events are not reaching the exporter.",
+		Meaning:     "The bot receives no user messages at a time when it usually receives some.",
+		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some, and then until they return, "+
+			"for up to 7d. %s", w, threshold),
+	})
+}
+
+// silent keeps the series of e that had no messages in the window. A missing series counts as no messages, but only
+// if an exporter was ready at both ends of the window.
+func (t trafficAlert) silent(e promql.Expr, w Duration) promql.Expr {
+	// With slow or missed scrapes, the samples inside the window cover too little of it, so also compare its ends.
+	// An offset finds the scrape before its time, so it is shorter than the window, but no shorter than the slowest scrapes.
+	const slowestScrape = 5 * minute
+	start := min(w, max(w-2*minute, slowestScrape)).window()
+	total := t.sel.scope.Series(t.messages.Series[0])
+	grew := total.Now().Sum(perBot...).Compare(">", total.Ago(start).Now().Sum(perBot...))
+	ready := t.sel.scope.Of(self.Ready)
+	return e.Unless(t.inLast(w).Where(">", 0)).Unless(grew).
+		And(ready.Each().Where("==", 1), promql.Job).
+		And(ready.Ago(start).Each().Where("==", 1), promql.Job)
+}
+
+// reportedByOthers has a result if the rule for another window has fired during the silence, with at least the same severity.
+func (t trafficAlert) reportedByOthers(w Duration) promql.Expr {
+	others := t.sel.firing(t.sel.spec.key).Not(alertWindow, w.String())
+	if t.s.Severity == t.sel.settings.common().Severity {
+		others = others.Is(alertSeverity, t.s.Severity)
 	}
-	lately := func(threshold float64) promql.Expr { return sel.count(messages, 6*hour, 0).Where(">", threshold) }
-	// Use the busiest recent 6-hour window, so that this condition stays true several hours into an
-	// outage.
-	today := func(threshold float64) promql.Expr {
-		return sel.count(messages, 6*hour, 0).Over("max_over_time", (6*hour).window(), hour.window()).Where(">", threshold)
+	if w >= day { // this rule counts whole days, so it sees an outage up to a day longer
+		return others.EachOver("count_over_time", (w+day).window()+":1h")
 	}
-	certain := func(threshold float64) promql.Expr {
-		return before(week, threshold).And(today(3 * threshold)).Or(before(day, threshold).And(lately(3 * threshold)))
+	return others.EachOver("count_over_time", w.window())
+}
+
+// stillDown has the value 1 for a firing rule until a message arrives, or the last message is a week old.
+func (t trafficAlert) stillDown(w Duration) promql.Expr {
+	firing := t.sel.firing(t.sel.spec.key).Is(alertWindow, w.String()).Is(alertSeverity, t.s.Severity)
+	// A message must stay in this window for longer than keep_firing_for, or it could not resolve the alert.
+	resumed := t.inLast(min(w, hour)+t.sel.cfg.KeepFiring).Where(">", 0)
+	inUse := t.sel.scope.Count(t.messages, "7d:2h", "", perBot...).Where(">", 0)
+	return firing.Each().Aggregate("group", perBot...).Unless(resumed).And(inUse)
+}
+
+func (t trafficAlert) unlessMuted(e promql.Expr, w Duration) promql.Expr {
+	for _, d := range t.s.MuteDays {
+		e = e.UnlessAny(d.during(t.s.TimeZone, 0)).UnlessAny(d.during(t.s.TimeZone, max(w, t.s.Window)))
 	}
-	add := func(w Duration, e promql.Expr, usual, threshold string) {
-		// A missing series counts as no messages, but only while an exporter is ready.
-		e = e.Unless(sel.count(messages, w, 0).Where(">", 0)).
-			And(sel.scope.Of(self.Ready).Now().Max(promql.Job).Where("==", 1), promql.Job)
-		for _, d := range s.MuteDays {
-			e = e.UnlessAny(d.during(s.TimeZone, 0)).UnlessAny(d.during(s.TimeZone, max(w, s.Window)))
-		}
-		sel.addAlert(Alert{
-			Window: w.String(), Module: "traffic", Settings: s, Expr: e, period: w,
-			Summary:     botChannelPrefix + "no user messages for " + w.amount() + ", although " + usual + ".",
-			Description: "Either users cannot reach " + botChannelText + ", or its events are not reaching the exporter.",
-			Meaning:     "The bot receives no user messages at a time when it usually receives some.",
-			Threshold:   fmt.Sprintf("there were no user messages in the last %s. %s", w, threshold),
-		})
-	}
-	hourly := func(w Duration, threshold float64, e promql.Expr, alsoRequired string) {
-		add(w, e, "it usually gets at least {{ $value | printf \"%.0f\" }} per hour at this time",
-			fmt.Sprintf("At this time yesterday or last week, the bot must have received more than %s messages per hour%s",
-				formatNumber(threshold), alsoRequired))
-	}
-	const hadTraffic = ". The bot must also have had traffic earlier in the day"
-	hourly(s.BusyWindow, s.BusyAbove, certain(s.BusyAbove), hadTraffic)
-	hourly(s.Window, s.Above, certain(s.Above), hadTraffic)
-	s.Severity = lowerSeverity(s.Severity)
-	hourly(s.SmallWindow, s.SmallAbove, before(week, s.SmallAbove).Or(before(day, s.SmallAbove).And(lately(s.SmallAbove))), "")
-	missed := sel.count(messages, day, week).Where(">", s.QuietAbove).Unless(sel.count(messages, day, 0).Where(">", 0))
-	weekend := 2 * day
-	add(s.QuietWindow, missed.Over("count_over_time", (s.QuietWindow+weekend).window(), day.window()).Where(">=", float64(s.QuietWindow/day)),
-		"it got messages on {{ $value }} of the same weekdays a week earlier",
-		fmt.Sprintf("On the same weekdays a week earlier, the bot must have received more than %s messages per day", formatNumber(s.QuietAbove)))
+	return e
 }
 
 // Date is a calendar date. If Year is 0, the date recurs every year.
