@@ -43,7 +43,7 @@ func (m matchers) match(labelSet map[string]string) bool {
 	return !slices.ContainsFunc(m, func(m *labels.Matcher) bool { return !m.Matches(labelSet[m.Name]) })
 }
 
-// deliveries returns the routes that handle an alert, with the receiver and the group_wait that they inherit.
+// deliveries returns the routes that handle an alert, with the receiver and the timers that they inherit.
 func (r route) deliveries(labelSet map[string]string) (list []route) {
 	for _, child := range r.Routes {
 		if !child.Matchers.match(labelSet) {
@@ -51,6 +51,7 @@ func (r route) deliveries(labelSet map[string]string) (list []route) {
 		}
 		child.Receiver = cmp.Or(child.Receiver, r.Receiver)
 		child.Wait = cmp.Or(child.Wait, r.Wait)
+		child.Interval = cmp.Or(child.Interval, r.Interval)
 		list = append(list, child.deliveries(labelSet)...)
 		if !child.Continue {
 			break
@@ -110,7 +111,7 @@ func firingLabels(a *Alert) map[string]string {
 func windowClass(window string) int {
 	d, _ := model.ParseDuration(window)
 	switch {
-	case window == incidentWindow:
+	case window == "now":
 		return 0
 	case window == "last week":
 		return 4
@@ -129,8 +130,7 @@ func windowClass(window string) int {
 const pagingAlerts = `bot-events-all-rejected bot-events-lost bot-exporter-down bot-exporter-not-ready bot-partition-missing bot-receiver-down bot-silent-10m
 	bot-silent-45m bot-stream-identity-broken bot-stream-unread bot-traffic-stopped-50m bot-traffic-stopped-8m`
 
-// routingConfigs returns the default settings, and settings in which all alerts that compare with
-// usual values are changed in the same way.
+// routingConfigs returns the default settings, and settings that change the severities or the number of rules.
 func routingConfigs() map[string]Config {
 	configs := map[string]Config{"default": Defaults(), "critical": Defaults(), "sensitivity off": Defaults()}
 	for key, s := range Defaults().Alerts {
@@ -140,6 +140,11 @@ func routingConfigs() map[string]Config {
 		}
 	}
 	configs["critical"].Alerts.set("BotCSATLow", "Severity", critical)
+	configs["mixed"] = Defaults()
+	for _, key := range []string{"BotHandoverWaitLong", "BotHandoverRateAboveLastWeek", "BotSegmentUnhealthy"} {
+		configs["mixed"].Alerts.set(key, "Severity", critical)
+	}
+	configs["mixed"].Alerts.set("BotHandoverWaitingNow", "Severity", info)
 	return configs
 }
 
@@ -157,7 +162,7 @@ func TestAlertmanagerRoutesAlerts(t *testing.T) {
 			for _, r := range root.deliveries(firingLabels(a)) {
 				receivers = append(receivers, r.Receiver)
 			}
-			raised := cfg.Alerts[a.Key].common().Severity != Defaults().Alerts[a.Key].common().Severity
+			raised := a.Severity == critical && cfg.Alerts[a.Key].common().Severity != Defaults().Alerts[a.Key].common().Severity
 			if raised || slices.Contains(strings.Fields(pagingAlerts), a.uid()) {
 				want = append(want, "pager")
 			}
@@ -168,26 +173,37 @@ func TestAlertmanagerRoutesAlerts(t *testing.T) {
 	}
 }
 
-// vmalert writes ALERTS to remote storage, so an incident rule fires up to two evaluations after its
-// first window. That window must not notify in the meantime, and no other rule may be delayed.
-func TestAlertmanagerWaitsForALateIncidentRule(t *testing.T) {
+func TestAlertmanagerDelaysOnlyWarningsOnKPIs(t *testing.T) {
 	root := shippedAlertmanagerConfig(t).Route
 	for _, cfg := range routingConfigs() {
 		for _, a := range AlertRules(cfg) {
-			for _, r := range root.deliveries(firingLabels(a)) {
+			labelSet := firingLabels(a)
+			for _, r := range root.deliveries(labelSet) {
+				want := "3m 30m"
 				switch {
-				case a.Name == "BotSegmentUnhealthy" && r.Receiver != "pager":
-					require.Greater(t, time.Duration(r.Wait), 2*time.Minute, "%s shares a group with the other segments", a.uid())
-				case a.Labels["baseline"] == "usual":
-					require.Greater(t, time.Duration(r.Wait), 2*time.Minute, "%s to %s", a.uid(), r.Receiver)
-					require.Equal(t, []string{"..."}, r.GroupBy, "%s must not join a group that has finished waiting", a.uid())
-				default:
-					require.Equal(t, root.Wait, r.Wait, "%s to %s", a.uid(), r.Receiver)
+				case a.Severity == critical, labelSet["channel"] == "":
+					want = "30s 5m"
+				case a.Name == "BotSegmentUnhealthy":
+					want = "5m 1h"
+				case r.Receiver == "operations":
+					want = "30s 30m"
 				}
+				require.Equal(t, want, r.Wait.String()+" "+r.Interval.String(), "group_wait and group_interval of %s to %s", a.uid(), r.Receiver)
 			}
 		}
 	}
 }
+
+func TestAlertmanagerInhibitsTheWindowsOfRelease060(t *testing.T) {
+	incident := map[string]string{"alertname": "BotFallbackRateHigh", "severity": warning, "window": "now"}
+	window := map[string]string{"alertname": "BotFallbackRateHigh", "severity": warning, "window": "30m", "baseline": "usual"}
+	config := shippedAlertmanagerConfig(t)
+	require.True(t, config.inhibits(incident, window))
+	require.False(t, config.inhibits(window, incident))
+}
+
+var llmOutageEffects = strings.Fields(`BotAnswersSlow BotChatsAbandoned BotCSATDropped BotEvaluationScoreDropped BotFallbackRateHigh
+	BotHandoverFell BotHandoverRateHigh BotHandoverUnanswered BotHandoverWaitLong BotNegativeFeedbackHigh BotSegmentUnhealthy BotSilent`)
 
 var exporterOutages = []string{"BotExporterDown", "BotExporterNotReady", "BotExporterLagging", "BotStreamIdentityBroken"}
 
@@ -196,13 +212,19 @@ func shouldInhibit(source, target map[string]string) bool {
 	botWide := map[string][]string{"escalated": {"BotHandoverRateHigh"}, "abandoned": {"BotChatsAbandoned", "BotSilent"}}
 	causes := map[string]string{"BotCSATLow": "BotCSATDropped", "BotChatsAbandoned": "BotSilent"}
 	switch name := source["alertname"]; {
+	case target["severity"] == critical && source["severity"] != critical:
+		return false
 	case slices.Contains(exporterOutages, name):
 		return target["module"] != "exporter"
 	case slices.Contains(botWide[target["outcome"]], name):
 		return true
-	case causes[target["alertname"]] == name:
+	case causes[target["alertname"]] == name, name == "BotModelErrorsHigh" && slices.Contains(llmOutageEffects, target["alertname"]):
 		return target["severity"] != critical
-	case name != target["alertname"], source["outcome"] != target["outcome"], source["window"] == "":
+	case name != target["alertname"], source["outcome"] != target["outcome"], source["instance"] != target["instance"]:
+		return false
+	case source["severity"] != target["severity"]:
+		return source["severity"] != info
+	case source["window"] == "":
 		return false
 	default:
 		return windowClass(source["window"]) < windowClass(target["window"])
@@ -232,7 +254,9 @@ func TestAlertmanagerInhibitsRedundantAlerts(t *testing.T) {
 						if value == "one" && source[label] == "one" { // both alerts have this label
 							other := maps.Clone(target)
 							other[label] = "another"
-							require.Equal(t, want && wholeJob && label != "job", config.inhibits(source, other), "%s inhibits %s", source, other)
+							wholeBot := source["alertname"] == "BotModelErrorsHigh" && target["alertname"] != source["alertname"]
+							ignored := wholeJob && label != "job" || wholeBot && label == "channel"
+							require.Equal(t, want && ignored, config.inhibits(source, other), "%s inhibits %s", source, other)
 						}
 					}
 				}

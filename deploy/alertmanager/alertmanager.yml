@@ -18,19 +18,23 @@ route:
     - receiver: pager
       matchers: ['severity="critical"']
       continue: true
-      # vmalert fires an alert with window="now" up to two minutes after the alerts that it suppresses, so these alerts wait for it.
-      # Each of them gets its own group, because an alert that joins an existing group does not wait.
-      routes: &usual [{matchers: ['baseline="usual"'], group_by: ['...'], group_wait: 3m}]
     - receiver: operations
       matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"']
-      routes: *usual
+      routes:
+        # The alerts for a bot's channels fire and resolve one after another. Collect the warnings in few notifications.
+        - matchers: ['severity!="critical"', 'channel!=""']
+          group_interval: 30m
     - receiver: assistant
-      matchers: ['alertname="BotSegmentUnhealthy"']
-      # A problem that affects many segments makes their alerts fire one after another. Collect them in few notifications.
+      matchers: ['severity!="critical"', 'alertname="BotSegmentUnhealthy"']
+      # A problem that affects many segments takes even longer to show in all of them.
       group_wait: 5m
       group_interval: 1h
+    - receiver: assistant
+      matchers: ['severity!="critical"', 'channel!=""']
+      # An effect, such as fallbacks, can fire shortly before the cause that suppresses it, such as LLM errors.
+      group_wait: 3m
+      group_interval: 30m
     - receiver: assistant   # all other alerts, including critical alerts that also went to the pager
-      routes: *usual
 
 # One notification can cover several alerts, for example if a bot has the same problem on several channels. The notification
 # starts with the summary of the first alert. It also includes that alert's description and the summaries of the other alerts.
@@ -75,17 +79,33 @@ receivers:
     # msteamsv2_configs: *teams
     # webhook_configs: *webhook
 
+# No rule lets a warning suppress a critical alert. That is why some rules have a second version for critical alerts.
 inhibit_rules:
   # While the exporter is down, stopped or lagging, its KPIs are out of date. Suppress the KPI alerts of that job, so that you
   # are notified only about the cause.
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"']
+    target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"', 'severity!="critical"']
+    equal: [job]
+  - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
     equal: [job]
+  # An LLM outage makes most KPIs of the bot worse, also on channels that have too few calls to show the outage itself.
+  - source_matchers: ['alertname="BotModelErrorsHigh"']
+    target_matchers:
+      - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
+      - 'severity!="critical"'
+    equal: [job, bot]
   # If the whole bot has a problem, so does every segment. The alert on the bot suppresses the segments' alerts on the same rate.
   - source_matchers: ['alertname="BotHandoverRateHigh"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname="BotHandoverRateHigh"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"']
     equal: [job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
     equal: [job, bot, channel]
   # A drop in CSAT also lowers the weekly average, and users abandon a silent bot. Notify about such an effect only if you made it critical.
@@ -95,18 +115,24 @@ inhibit_rules:
   - source_matchers: ['alertname="BotSilent"']
     target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
     equal: [job, bot, channel]
-  # Some alerts have rules for several time windows. The rule with window="now" suppresses the others, so an incident sends one notification.
+  # An alert suppresses the less severe alerts with the same name and subject.
+  - source_matchers: ['alertname=~"Bot.*"', 'severity="critical"']
+    target_matchers: ['alertname=~"Bot.*"', 'severity="warning"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
+  - source_matchers: ['alertname=~"Bot.*"', 'severity=~"critical|warning"', 'channel!=""']
+    target_matchers: ['alertname=~"Bot.*"', 'severity="info"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome, evaluator]
+  # Some alerts have rules for several time windows. At the same severity, the shorter window suppresses the longer windows.
+  # The four rules below cover the present, and windows of less than 20 minutes, of up to an hour, and of several hours.
   - source_matchers: ['alertname=~"Bot.*"', 'window="now"']
     target_matchers: ['alertname=~"Bot.*"', 'window!="now"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
-  # If an alert has no such rule, the shorter window suppresses the longer windows.
-  # The three rules below cover windows of less than 20 minutes, of up to an hour, and of several hours.
+    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"1?[0-9]m"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|[0-9]+m|1h"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+h"']
     target_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+d|last week"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]

@@ -39,25 +39,43 @@ route:
     - receiver: pager
       matchers: ['severity="critical"']
       continue: true
-      routes: &usual [{matchers: ['baseline="usual"'], group_by: ['...'], group_wait: 3m}]
     - receiver: operations
       matchers: ['alertname=~"Bot(Exporter|Receiver|Events|Stream|Broker|Checkpoint|Config|Counted|Replicas|Series|Memory|Label|Traffic|Partition|Model|Tool).*"']
-      routes: *usual
+      routes:
+        - matchers: ['severity!="critical"', 'channel!=""']
+          group_interval: 30m
     - receiver: assistant
-      matchers: ['alertname="BotSegmentUnhealthy"']
+      matchers: ['severity!="critical"', 'alertname="BotSegmentUnhealthy"']
       group_wait: 5m
       group_interval: 1h
     - receiver: assistant
-      routes: *usual
+      matchers: ['severity!="critical"', 'channel!=""']
+      group_wait: 3m
+      group_interval: 30m
+    - receiver: assistant
 
 inhibit_rules:
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"']
+    target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"', 'severity!="critical"']
+    equal: [job]
+  - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
     equal: [job]
+  - source_matchers: ['alertname="BotModelErrorsHigh"']
+    target_matchers:
+      - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
+      - 'severity!="critical"'
+    equal: [job, bot]
   - source_matchers: ['alertname="BotHandoverRateHigh"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname="BotHandoverRateHigh"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"']
     equal: [job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
+    target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"']
+    equal: [job, bot, channel]
+  - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
     equal: [job, bot, channel]
   - source_matchers: ['alertname="BotCSATDropped"']
@@ -66,15 +84,21 @@ inhibit_rules:
   - source_matchers: ['alertname="BotSilent"']
     target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
     equal: [job, bot, channel]
+  - source_matchers: ['alertname=~"Bot.*"', 'severity="critical"']
+    target_matchers: ['alertname=~"Bot.*"', 'severity="warning"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
+  - source_matchers: ['alertname=~"Bot.*"', 'severity=~"critical|warning"', 'channel!=""']
+    target_matchers: ['alertname=~"Bot.*"', 'severity="info"']
+    equal: [alertname, job, bot, channel, tool, kind, segment, outcome, evaluator]
   - source_matchers: ['alertname=~"Bot.*"', 'window="now"']
     target_matchers: ['alertname=~"Bot.*"', 'window!="now"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"1?[0-9]m"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|[0-9]+m|1h"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+h"']
     target_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+d|last week"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]

@@ -98,7 +98,7 @@ func notify(t *testing.T, alerts ...string) *inbox {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(in.web.URL+"/"+name), 0o600))
 	}
 	config = strings.NewReplacer("/etc/alertmanager", dir, "localhost:25", in.mail.Addr().String(), "http://localhost:5001/alerts", in.web.URL+"/webhook", "group_wait: 30s", "group_wait: 1s",
-		"- routing_key_file:", "- url: "+in.web.URL+"/pagerduty\n        routing_key_file:").Replace(config)
+		"group_wait: 3m", "group_wait: 1s", "- routing_key_file:", "- url: "+in.web.URL+"/pagerduty\n        routing_key_file:").Replace(config)
 	file := filepath.Join(dir, "alertmanager.yml")
 	require.NoError(t, os.WriteFile(file, []byte(config), 0o600))
 	server := proctest.Listening(proctest.Start(t, exec.Command(alertmanager, "--config.file="+file, "--storage.path="+dir, "--web.listen-address=127.0.0.1:0", "--cluster.listen-address=")))

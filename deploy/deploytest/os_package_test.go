@@ -130,7 +130,7 @@ func TestOneMachineGuideWorksAsPasted(t *testing.T) {
 			m.reboot()
 			m.checkUserMessages(sent)
 			m.checkCrashRecovery()
-			m.run("sed", "-i", "s/group_wait: 30s/group_wait: 1s/", "/usr/share/bot-exporter/alertmanager-email.yml") // avoid waiting for the email
+			m.run("sed", "-i", "s/group_wait: .*/group_wait: 1s/", "/usr/share/bot-exporter/alertmanager-email.yml") // avoid waiting for the email
 			mailbox := m.listen("127.0.0.1:25")
 			go func() { mails <- receiveMail(mailbox) }()
 		},
