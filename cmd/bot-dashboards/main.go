@@ -77,9 +77,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 		matchers = dashboards.RepairSelector(cfg.Selector, &warnings)
 	}
 	cfg.Selector = matchers
-	for _, warning := range warnings {
-		fmt.Fprintln(stderr, "bot-dashboards: warning:", warning)
-	}
+	printWarnings(stderr, warnings)
 	if list := cfg.Deprecated(); len(list) > 0 {
 		fmt.Fprintln(out, "You can remove these deprecated settings, because they have no effect:", strings.Join(list, ", "))
 	}
@@ -110,6 +108,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 	if err != nil {
 		return err
 	}
+	printWarnings(stderr, rules.SizeWarnings(files))
 	emptied := emptyObsoleteRuleFiles(files, *f.dir)
 	if err := writeFiles(files, *f.dir, *f.checkOnly); err != nil {
 		return err
@@ -122,6 +121,12 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 		fmt.Fprintln(out, "Removed all rules from an obsolete rule file:", path)
 	}
 	return nil
+}
+
+func printWarnings(stderr io.Writer, warnings rules.Warnings) {
+	for _, warning := range warnings {
+		fmt.Fprintln(stderr, "bot-dashboards: warning:", warning)
+	}
 }
 
 func loadConfig(path string) (dashboards.Config, rules.Warnings, error) {

@@ -50,14 +50,20 @@ func (s Scope) kpi(k collectors.KPI, w, ago Window, by []metric.Label) Expr {
 		}
 		return part
 	}
-	if k.MissingIsZero {
-		part = part.Or(s.zero(k.Numerator.Series[0].Metric, w, by))
-	}
+	part = s.ZeroIfMissing(k, part, w, by...)
 	e := part.per(s.SampleSize(k, w, ago, by...), s.MinCount)
 	if k.Bounds != nil {
 		e = e.Func("clamp", k.Bounds...)
 	}
 	return e
+}
+
+// ZeroIfMissing completes the query for a KPI's numerator with zeros, if only the first event creates its series.
+func (s Scope) ZeroIfMissing(k collectors.KPI, numerator Expr, w Window, by ...metric.Label) Expr {
+	if !k.MissingIsZero {
+		return numerator
+	}
+	return numerator.Or(s.zero(k.Numerator.Series[0].Metric, w, by))
 }
 
 // zero returns a query with the value 0 for each combination of the given labels that the metric

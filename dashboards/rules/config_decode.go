@@ -47,6 +47,7 @@ func Decode(text string, to any, w *Warnings) error {
 		}
 		warnAboutNames(file, w)
 		warnAboutOctalCounts(file, w)
+		warnAboutDefaultPendingPeriods(file, w)
 		return checkThousandsSeparators(file, w)
 	case parseErr != nil:
 		return parseErr

@@ -36,6 +36,8 @@ func (c *Config) Check(w *Warnings) error {
 		return err
 	}
 	c.warnAboutBudgets(w)
+	c.warnAboutDurationThresholds(w)
+	c.warnAboutIgnoredOverrides(w)
 	for _, spec := range alertSpecs() {
 		warnAboutNumbers(w, "rules.alerts."+spec.key, c.Alerts[spec.key], spec.defaults)
 		for i, o := range c.Overrides {

@@ -127,7 +127,8 @@ func Generate(cfg Config) (map[string][]byte, error) {
 		w.yaml(rulesDir+"bot-"+file+".yml", fmt.Sprintf(generatedHeader, "../"), ruleFile{groups})
 		all = append(all, groups...)
 	}
-	for _, m := range modules(alerts) {
+	// A module whose alerts are all disabled still gets a file, so that it replaces an older copy.
+	for _, m := range modules(slices.Concat(alerts, AlertRules(Defaults()))) {
 		groups := alertGroups(cfg, m, alerts)
 		switch m {
 		case "exporter":

@@ -42,7 +42,8 @@ func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Labe
 
 // scaledRatio returns a KPI's ratio multiplied by factor.
 func (sel selection) scaledRatio(factor float64, k collectors.KPI, w, ago Duration) promql.Expr {
-	return promql.Number(factor).Mul(sel.count(k.Numerator, w, ago)).Div(sel.count(k.Denominator, w, ago))
+	part := sel.scope.ZeroIfMissing(k, sel.count(k.Numerator, w, ago), w.window(), perBot...)
+	return promql.Number(factor).Mul(part).Div(sel.count(k.Denominator, w, ago))
 }
 
 // withMinCount keeps an alert from firing on too few events. It keeps only the series for which the
@@ -190,11 +191,17 @@ func (a quantileAlert) high(sel selection, s Quantile) {
 	sel.recordLimit(a.kpi, s.Above.seconds(), s.Quantile, s.MinCount)
 	p := fmt.Sprintf("p%v", round(100*s.Quantile))
 	buckets := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(slices.Concat(perBot, []metric.Label{promql.LE})...)
-	high := buckets.Quantile(s.Quantile).Where(">", s.Above.seconds())
+	comparison := ">"
+	value := "{{ $value | humanizeDuration }}"
+	if s.Above.seconds() == slices.Max(a.kpi.Numerator.Series[0].Metric.Buckets) { // histogram_quantile never exceeds the last bound
+		comparison = ">="
+		value = "at least " + value
+	}
+	high := buckets.Quantile(s.Quantile).Where(comparison, s.Above.seconds())
 	sel.addAlert(Alert{
 		period: s.Window, Expr: sel.withMinCount(high, a.kpi.Denominator, s.Window, 0, s.MinCount),
-		Summary: fmt.Sprintf("%sthe %s %s was {{ $value | humanizeDuration }} in the last %s (threshold %s).",
-			botChannelPrefix, p, a.name, s.Window.words(), s.Above.amount()),
+		Summary: fmt.Sprintf("%sthe %s %s was %s in the last %s (threshold %s).",
+			botChannelPrefix, p, a.name, value, s.Window.words(), s.Above.amount()),
 		Description: fmt.Sprintf("%s In the last %s, the %s was longer than {{ $value | humanizeDuration }} for about %s of %s.",
 			a.impact, s.Window.words(), a.name, formatPercent(1-s.Quantile), a.counted),
 		Meaning: a.meaning,

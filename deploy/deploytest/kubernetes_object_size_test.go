@@ -13,6 +13,7 @@ import (
 
 const (
 	maxAnnotations = 256 << 10 // total size of an object's annotations
+	maxRules       = 512 << 10 // size of a PrometheusRule that the Prometheus Operator accepts
 	maxObject      = 1 << 20   // size of a ConfigMap or Secret; etcd allows 1.5 MiB for other objects
 )
 
@@ -26,6 +27,9 @@ func TestObjectsFitKubernetesSizeLimits(t *testing.T) {
 		require.NoError(t, err)
 		name := at(m, "metadata", "name")
 		assert.Less(t, len(last), maxObject, name)
+		if at(m, "kind") == "PrometheusRule" {
+			assert.Less(t, len(last), maxRules, name)
+		}
 		if len(last) > maxAnnotations-4096 { // leave space for the annotations of other tools
 			assert.Equal(t, "ServerSideApply=true", at(m, "metadata", "annotations", "argocd.argoproj.io/sync-options"), "%s has %d bytes", name, len(last))
 		}
