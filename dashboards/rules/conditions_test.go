@@ -262,7 +262,10 @@ var conditions = []condition{
 	{"BotEvaluationScoreDropped", "1h", "good 1.25, bad 1.25", grades, func(p *randomHistory) bool {
 		all, before := p.increase("24h", "good")+p.increase("24h", "bad"), p.weekBefore("24h", "good")+p.weekBefore("24h", "bad")
 		change := p.increase("24h", "good")/all - p.weekBefore("24h", "good")/before
-		return math.Abs(change) > math.Sqrt(0.01+3.5/all) && all >= 50 && before >= 50
+		long := p.increase("96h", "good") + p.increase("96h", "bad")
+		earlier := p.weekBefore("96h", "good") + p.weekBefore("96h", "bad")
+		drop := p.weekBefore("96h", "good")/earlier - max(p.increase("24h", "good")/all, p.increase("96h", "good")/long)
+		return math.Abs(change) > math.Sqrt(0.01+3.5/all) && min(all, before) >= 50 || drop > 0.1 && min(all, long, earlier) >= 50
 	}},
 	{"BotEventsLate", "3m", "soon 5, late 0.6", `bot_event_delay_seconds_bucket{le="900"}=soon; bot_event_delay_seconds_bucket{le="3600"}=soon+late; ` +
 		`bot_event_delay_seconds_bucket{le="+Inf"}=soon+late; bot_event_delay_seconds_count=soon+late`, func(p *randomHistory) bool {
