@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/prometheus/promql/parser"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
@@ -30,7 +31,7 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 	if err := c.checkScraped(ctx, cfg.Selector); err != nil {
 		return err
 	}
-	first, err := c.firstSample(ctx, cfg.Selector)
+	first, err := c.firstSample(ctx, cfg.Selector, collectors.Events)
 	if err != nil {
 		return err
 	}
@@ -44,46 +45,77 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 	fmt.Fprintln(table, "ALERT\tLABELS\tTIMES FIRED\tTOTAL DURATION\tWHEN")
 	var errs []error
 	quiet := 0
+	histories := alertHistories{}
 	for _, a := range alerts {
-		name := strings.TrimSpace(a.Name + " " + a.Suffix)
 		found, err := c.firings(ctx, a)
 		if err != nil {
-			errs = append(errs, fmt.Errorf("failed to evaluate alert %s: %w", name, err))
+			errs = append(errs, fmt.Errorf("failed to evaluate alert %s: %w", strings.TrimSpace(a.Name+" "+a.Suffix), err))
 			continue
 		}
 		if len(found) == 0 {
 			quiet++
 		}
-		for _, subject := range slices.Sorted(maps.Keys(found)) {
-			fmt.Fprintf(table, "%s\t%s\t%s\n", name, subject, found[subject])
+		for _, timeline := range found {
+			histories.add(a, timeline)
 		}
+	}
+	for _, row := range slices.Sorted(maps.Keys(histories)) {
+		incidents, err := c.incidents(ctx, cfg.Selector, histories[row])
+		errs = append(errs, err)
+		fmt.Fprintf(table, "%s\t%s\n", row, formatIncidents(incidents, c.now))
 	}
 	fmt.Fprintf(table, "\n%d of %d rules would not have fired since %s.\n", quiet, len(alerts), c.now.Add(-c.span).Format(timeLayout))
 	fmt.Fprint(table, note)
+	if slices.ContainsFunc(alerts, isLearned) {
+		errs = append(errs, c.reportMissingBaselines(ctx, cfg.Selector, table))
+	}
 	return errors.Join(append(errs, table.Flush())...)
+}
+
+// isLearned reports whether a rule compares with the usual values that the exporter learns.
+func isLearned(a *rules.Alert) bool { return a.Labels["baseline"] == "learned" }
+
+// reportMissingBaselines prints a note if the baseline counters do not cover the time range.
+func (c *checker) reportMissingBaselines(ctx context.Context, selector string, out io.Writer) error {
+	first, err := c.firstSample(ctx, selector, collectors.BaselineObservations)
+	if err != nil {
+		return err
+	}
+	const note = "Prometheus has no bot_baseline_* counters %s, so the comparisons with usual values were not tested for that time.\n"
+	switch {
+	case first.Equal(c.now):
+		fmt.Fprintf(out, note, "in the time range")
+	case c.span-c.now.Sub(first) > maxScrapeGap:
+		fmt.Fprintf(out, note, "before "+first.Format(timeLayout))
+	}
+	return nil
 }
 
 // maxScrapeGap is the longest time between two scrapes that does not count as missing data. It
 // equals the default lookback of Prometheus.
 const maxScrapeGap = 5 * time.Minute
 
-// scrapedQuery returns a query that has a result if there is exporter data in the preceding window.
-func scrapedQuery(selector string, window time.Duration) (string, error) {
-	var matchers []string
-	if selector != "" {
-		matchers = []string{selector}
+// ruleScope returns the scope for the user's selector, which can be empty.
+func ruleScope(selector string) promql.Scope {
+	if selector == "" {
+		return promql.Rules()
 	}
-	return promql.Rules(matchers...).Of(collectors.Events).EachOver("present_over_time", promql.For(window)).Aggregate("group").PromQL()
+	return promql.Rules(selector)
 }
 
-// firstSample returns the time of the exporter's first sample in the time range, to within a
+// scrapedQuery returns a query that has a result if the metric has samples in the preceding window.
+func scrapedQuery(selector string, d *metric.Def, window time.Duration) (string, error) {
+	return ruleScope(selector).Of(d).EachOver("present_over_time", promql.For(window)).Aggregate("group").PromQL()
+}
+
+// firstSample returns the time of a metric's first sample in the time range, or else the present, to within a
 // minute. The result can be before the range if the data is older. It searches with a long step
 // first, because Prometheus limits the number of steps in a query.
-func (c *checker) firstSample(ctx context.Context, selector string) (time.Time, error) {
+func (c *checker) firstSample(ctx context.Context, selector string, d *metric.Def) (time.Time, error) {
 	first := c.now
 	span := c.span
 	for _, step := range []time.Duration{(c.span / maxSteps).Truncate(time.Hour) + time.Hour, time.Minute} {
-		query, err := scrapedQuery(selector, step)
+		query, err := scrapedQuery(selector, d, step)
 		if err != nil {
 			return first, err
 		}
@@ -101,7 +133,7 @@ func (c *checker) firstSample(ctx context.Context, selector string) (time.Time, 
 
 // checkScraped returns an error if Prometheus has no exporter data in the time range.
 func (c *checker) checkScraped(ctx context.Context, selector string) error {
-	query, err := scrapedQuery(selector, c.span)
+	query, err := scrapedQuery(selector, collectors.Events, c.span)
 	if err != nil {
 		return err
 	}
@@ -139,7 +171,7 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 		for _, s := range series {
 			key := alertSubject(s.Metric)
 			if found[key] == nil {
-				found[key] = &alertTimeline{step: step, pendingFor: pendingFor, keepFiringFor: time.Duration(a.KeepFiring), now: c.now}
+				found[key] = &alertTimeline{step: step, pendingFor: pendingFor, keepFiringFor: time.Duration(a.KeepFiring), labels: s.Metric}
 			}
 			for _, v := range s.Values {
 				found[key].observe(v.Timestamp.Time())
@@ -155,20 +187,13 @@ func (c *checker) firings(ctx context.Context, a *rules.Alert) (map[string]*aler
 // therefore the shortest of three durations: ten minutes, the rule's pending period, and a tenth of
 // its shortest window. It is never less than a minute.
 //
-// A rule on usual values waits only one minute by default, but its value changes little in a sixtieth
-// of its window. That is its step if it is longer, and the rule then fires at the first true step.
+// A rule on usual values waits only one minute by default, but it is expensive and its value changes
+// little in a few minutes. It gets a longer step, and fires at the first true step.
 func backtestStep(a *rules.Alert, expr string) (step, pendingFor time.Duration, err error) {
-	const longest, stepsPerWindow = 10 * time.Minute, 60
+	const longest, learnedStep = 10 * time.Minute, 5 * time.Minute
 	pendingFor = time.Duration(a.For)
-	if a.Labels["baseline"] == "usual" && pendingFor == time.Minute {
-		window, err := model.ParseDuration(a.Window)
-		if err != nil {
-			return 0, 0, err
-		}
-		step = (time.Duration(window) / stepsPerWindow).Truncate(time.Minute)
-		if step > pendingFor {
-			return step, 0, nil
-		}
+	if isLearned(a) && pendingFor <= time.Minute {
+		return learnedStep, 0, nil
 	}
 
 	parsed, err := dashboards.Parse(expr)
@@ -210,7 +235,7 @@ func alertSubject(labels model.Metric) string {
 type alertTimeline struct {
 	step, pendingFor, keepFiringFor time.Duration // the query step, and the rule's for and keep_firing_for
 	since, last                     time.Time     // start and end of the latest period in which the condition was true
-	now                             time.Time     // end of the time range
+	labels                          model.Metric
 	fired                           []firingPeriod
 }
 
@@ -231,26 +256,3 @@ func (t *alertTimeline) observe(at time.Time) {
 }
 
 const timeLayout = "Mon 2 Jan 15:04"
-
-// String returns three tab-separated columns: the number of firings, their total duration, and the
-// times of the first few.
-func (t *alertTimeline) String() string {
-	const maxListed = 5
-	var total time.Duration
-	var when []string
-	for i, s := range t.fired {
-		length := s.until.Sub(s.from) + t.step + t.keepFiringFor
-		state := ""
-		if s.from.Add(length).After(t.now) {
-			length = t.now.Sub(s.from).Truncate(time.Minute)
-			state = " (still firing)"
-		}
-		total += length
-		if i < maxListed {
-			when = append(when, fmt.Sprintf("%s for %s%s", s.from.Local().Format(timeLayout), model.Duration(length), state))
-		} else if i == len(t.fired)-1 {
-			when = append(when, fmt.Sprintf("%d more%s", len(t.fired)-maxListed, state))
-		}
-	}
-	return fmt.Sprintf("%d\t%s\t%s", len(t.fired), model.Duration(total), strings.Join(when, ", "))
-}

@@ -6,7 +6,6 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
-	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -48,7 +47,7 @@ func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 			require.Equal(t, want, got, minutes)
 		})
 	}
-	r := alertTimeline{step: time.Minute, keepFiringFor: 5 * time.Minute, now: begin.Add(24 * time.Hour)}
+	r := alertTimeline{step: time.Minute, keepFiringFor: 5 * time.Minute}
 	var five []string
 	for i := range 7 { // seven firings, each lasting 2 minutes plus 5 minutes of keep_firing_for
 		for n := range 2 {
@@ -56,11 +55,15 @@ func TestTimelineAppliesForAndKeepFiringFor(t *testing.T) {
 		}
 		five = append(five, begin.Add(time.Duration(i)*time.Hour).Local().Format(timeLayout)+" for 7m")
 	}
-	require.Equal(t, "7\t49m\t"+strings.Join(five[:5], ", ")+", 2 more", r.String())
-	r.now = begin.Add(6*time.Hour + 3*time.Minute) // three minutes into the last firing
-	require.Equal(t, "7\t45m\t"+strings.Join(five[:5], ", ")+", 2 more (still firing)", r.String())
-	r.fired = r.fired[6:]
-	require.Equal(t, "1\t3m\t"+r.fired[0].from.Local().Format(timeLayout)+" for 3m (still firing)", r.String())
+	histories := alertHistories{}
+	histories.add(&rules.Alert{Name: "A"}, &r)
+	periods := histories["A\t"].periods
+	now := begin.Add(24 * time.Hour)
+	require.Equal(t, "7\t49m\t"+strings.Join(five[:5], ", ")+", 2 more", formatIncidents(periods, now))
+	now = begin.Add(6*time.Hour + 3*time.Minute) // three minutes into the last firing
+	require.Equal(t, "7\t45m\t"+strings.Join(five[:5], ", ")+", 2 more (still firing)", formatIncidents(periods, now))
+	periods = periods[6:]
+	require.Equal(t, "1\t3m\t"+periods[0].from.Local().Format(timeLayout)+" for 3m (still firing)", formatIncidents(periods, now))
 }
 
 func TestBacktestStepDependsOnTheWindowAndThePendingPeriod(t *testing.T) {
@@ -74,12 +77,9 @@ func TestBacktestStepDependsOnTheWindowAndThePendingPeriod(t *testing.T) {
 		"no pending period":                         {"1d", "", 0, 10 * m, 0},
 		"whole minutes":                             {"25m", "", 0, 2 * m, 0},
 		"at least a minute":                         {"5m", "", 0, m, 0},
-		"usual values in 90 minutes":                {"90m", "usual", m, m, m},
 		"a fixed threshold with a short wait":       {"1d", "", m, m, m},
-		"usual values in half an hour":              {"30m", "usual", m, m, m},
-		"usual values in three hours":               {"3h", "usual", m, 3 * m, 0},
-		"usual values in two days":                  {"2d", "usual", m, 48 * m, 0},
-		"usual values with a user's pending period": {"2d", "usual", 5 * m, 5 * m, 5 * m},
+		"usual values":                              {"2d", "learned", m, 5 * m, 0},
+		"usual values with a user's pending period": {"2d", "learned", 5 * m, 5 * m, 5 * m},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rule := &rules.Alert{Window: c.window, Labels: map[string]string{"baseline": c.baseline}}
@@ -92,23 +92,23 @@ func TestBacktestStepDependsOnTheWindowAndThePendingPeriod(t *testing.T) {
 	}
 }
 
-// The handover rate rose three hours ago. The backtest must report the rule on usual values, and
-// must not evaluate the incident rule, which reads the alerts that did fire.
+// The handover rate rose from 10% to 40% three hours ago, so both rules of the alert fire.
 func TestBacktestFindsARateThatIsWorseThanUsual(t *testing.T) {
 	program := proctest.Tool(t, "PROMETHEUS")
+	const kpi = `_total{kpi="handover"}`
 	rise := incident{rule: "shop", length: 3 * time.Hour, series: []growth{
-		steady(`bot_events_total{kind="message.user"}`, 400), steady(startedChats, 100), {handoverChats, 10, 28},
+		steady(`bot_events_total{kind="message.user"}`, 400), steady(startedChats, 100), {handoverChats, 10, 40},
+		steady("bot_baseline_observations"+kpi, 100), {"bot_baseline_observed" + kpi, 10, 40}, steady("bot_baseline_expected"+kpi, 10),
+		steady("bot_baseline_variance"+kpi, 9), steady("bot_baseline_tolerance"+kpi, 4),
 	}}
 	end := time.Now().Truncate(time.Minute)
 	c := &checker{startPrometheus(t, program, t.TempDir(), writeIncidents(t, []incident{rise}, end)).api(t), end, 6 * time.Hour}
 	var out strings.Builder
 	require.NoError(t, c.backtest(t.Context(), rules.Defaults(), &out))
-	require.Regexp(t, `(?m)^BotHandoverRateHigh 3h usual +bots shop web & app +1 .*\(still firing\)$`, out.String())
+	require.Regexp(t, `(?m)^BotHandoverRateHigh +bots shop web & app +1 .*\(still firing\)$`, out.String())
+	require.Equal(t, 1, strings.Count(out.String(), "BotHandoverRateHigh"))
 	require.NotContains(t, out.String(), "voice")
-
-	all := rules.AlertRules(rules.Defaults())
-	evaluated := slices.DeleteFunc(all, func(a *rules.Alert) bool { return a.Incident })
-	require.Contains(t, out.String(), fmt.Sprintf(" of %d rules would not have fired", len(evaluated)))
+	require.NotContains(t, out.String(), "bot_baseline")
 }
 
 // A bot answers no messages between two hours and one hour ago. The backtest must find this without
@@ -149,7 +149,7 @@ func TestBacktestFindsASilentBot(t *testing.T) {
 	for ago := 107; ago <= 112; ago++ {
 		from = append(from, end.Add(-time.Duration(ago)*time.Minute).Format(timeLayout))
 	}
-	require.Regexp(t, `(?m)^BotSilent 10m +bots shop web +1 +1h\d+m +(`+strings.Join(from, "|")+`) for 1h\d+m$`, out)
+	require.Regexp(t, `(?m)^BotSilent +bots shop web +1 +1h\d+m +(`+strings.Join(from, "|")+`) for 1h\d+m$`, out)
 	require.NotContains(t, out, "another")
 	require.NotContains(t, out, "BotExporterDown")
 	require.NotContains(t, out, "skipped")
@@ -157,14 +157,14 @@ func TestBacktestFindsASilentBot(t *testing.T) {
 	span = "30d" // starts long before the first sample
 	out, err = backtest("")
 	require.NoError(t, err)
-	require.Contains(t, out, "BotSilent 10m")
+	require.Contains(t, out, "BotSilent")
 	require.NotContains(t, out, "BotExporterDown")
 	require.Contains(t, out, " to "+end.Add(-300*time.Minute).Format(timeLayout)+" was skipped, because Prometheus has no exporter data")
 
 	span = "4h"
-	out, err = backtest("min_count: 50")
+	out, err = backtest("min_count: 50, long_min_count: 500")
 	require.NoError(t, err)
-	require.NotContains(t, out, "BotSilent 10m")
+	require.NotContains(t, out, "BotSilent")
 	_, err = backtest("", `--selector=job="other"`)
 	require.ErrorContains(t, err, "no exporter data found in the time range; check that Prometheus scrapes the exporter")
 }

@@ -18,6 +18,7 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
@@ -111,27 +112,28 @@ func TestBacktestReportsFiringsAndSkippedTime(t *testing.T) {
 		return withSeparators(out.String()), err
 	}
 	at := func(minute int64) string { return atMinute(minute).Format("Mon 2 Jan 15:04") }
-	count := len(slices.DeleteFunc(rules.AlertRules(cfg.Rules), func(a *rules.Alert) bool { return a.Incident }))
+	count := len(rules.AlertRules(cfg.Rules))
 
 	out, err := backtest(106 * time.Minute)
 	require.NoError(t, err)
 	require.Equal(t, fmt.Sprintf(`ALERT|LABELS|TIMES FIRED|TOTAL DURATION|WHEN
-BotFallbackRateHigh 10m|j shop web|1|29m|%s for 29m
+BotFallbackRateHigh|j shop web|1|29m|%s for 29m
 
 %d of %d rules would not have fired since %s.
 The time from %s to %[4]s was skipped, because Prometheus has no exporter data for it.
+Prometheus has no bot_baseline_* counters in the time range, so the comparisons with usual values were not tested for that time.
 `, at(127), count-1, count, at(100), at(94)), out)
 
 	api.refused = "bot_fallbacks_total"
 	out, err = backtest(105 * time.Minute)
 	require.EqualError(t, err, "failed to evaluate alert BotFallbackRateHigh 10m: refused")
-	require.True(t, strings.HasSuffix(out, " since "+at(95)+".\n"), "a gap of five minutes must not be skipped:\n%s", out)
+	require.Contains(t, out, " since "+at(95)+".\nPrometheus has no bot_baseline", "a gap of five minutes must not be skipped")
 
 	api.refused = "[1m]"
 	_, err = backtest(time.Hour)
 	require.EqualError(t, err, "failed to find the exporter's first sample: refused")
 
-	first, err := (&checker{engineAPI{t: t, past: api.past, refused: "broken"}, atMinute(500), 20 * week}).firstSample(t.Context(), "")
+	first, err := (&checker{engineAPI{t: t, past: api.past, refused: "broken"}, atMinute(500), 20 * week}).firstSample(t.Context(), "", collectors.Events)
 	require.NoError(t, err)
 	require.Equal(t, atMinute(100), first)
 

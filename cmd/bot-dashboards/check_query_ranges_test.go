@@ -90,5 +90,8 @@ func TestBacktestJoinsAFiringAcrossQueryChunks(t *testing.T) {
 	require.NoError(t, err)
 	require.Greater(t, len(*list), 4)
 	from := now.Add(-2*week + time.Duration(alerts[i].For))
-	require.Equal(t, "1\t13d23h55m\t"+from.Local().Format(timeLayout)+" for 13d23h55m (still firing)", found["j b c tool=t"].String())
+	histories := alertHistories{}
+	histories.add(alerts[i], found["j b c tool=t"])
+	periods := histories[alerts[i].Name+"\tj b c tool=t"].periods
+	require.Equal(t, "1\t13d23h55m\t"+from.Local().Format(timeLayout)+" for 13d23h55m (still firing)", formatIncidents(periods, c.now))
 }

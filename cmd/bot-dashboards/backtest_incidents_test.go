@@ -1,0 +1,60 @@
+package main
+
+import (
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/common/model"
+	"github.com/stretchr/testify/require"
+)
+
+func TestBacktestMergesRulesAndQuietNights(t *testing.T) {
+	hours := func(from, until int64) firingPeriod { return firingPeriod{atMinute(60 * from), atMinute(60 * until)} }
+	const (
+		messages   = `bot_messages_total{job="j",bot="shop",channel="web",sender="user"} `
+		calls      = `bot_llm_calls_total{job="j",bot="shop",channel="web"} `
+		quietNight = "0+100x18 1805+5x14 1975+100x20"
+	)
+	one := []firingPeriod{hours(10, 40)}
+	two := []firingPeriod{hours(10, 18), hours(34, 40)}
+	for name, c := range map[string]struct {
+		series  string
+		lasting bool
+		want    []firingPeriod
+	}{
+		"a quiet night":            {messages + quietNight, true, one},
+		"no traffic":               {messages + "7x50", true, one},
+		"a recovery":               {messages + "0+100x50", true, two},
+		"a recovery in LLM calls":  {calls + "0+100x50", true, two},
+		"an alert without a state": {messages + quietNight, false, two},
+	} {
+		t.Run(name, func(t *testing.T) {
+			api := engineAPI{t: t, refused: "broken"}
+			api.past.Load(t, time.Hour, c.series)
+			api.past.Load(t, time.Hour, `bot_messages_total{job="j",bot="bank",channel="web",sender="user"} 0+9000x50`)
+			h := &alertHistory{
+				labels:  model.Metric{"job": "j", "bot": "shop", "channel": "web"},
+				periods: []firingPeriod{hours(10, 15), hours(34, 40), hours(11, 12), hours(15, 18)},
+				lasting: c.lasting,
+			}
+			got, err := (&checker{api: api}).incidents(t.Context(), "", h)
+			require.NoError(t, err)
+			require.Equal(t, c.want, got)
+		})
+	}
+}
+
+func TestBacktestSaysWhenTheBaselineCountersBegin(t *testing.T) {
+	api := engineAPI{t: t, refused: "broken"}
+	api.past.Load(t, time.Minute, `bot_baseline_observations_total{job="j"} _x100 0+1x100`)
+	for span, want := range map[time.Duration]string{
+		time.Hour: "",
+		3 * time.Hour: "Prometheus has no bot_baseline_* counters before " + atMinute(100).Format(timeLayout) +
+			", so the comparisons with usual values were not tested for that time.\n",
+	} {
+		var out strings.Builder
+		require.NoError(t, (&checker{api, atMinute(200), span}).reportMissingBaselines(t.Context(), "", &out))
+		require.Equal(t, want, out.String())
+	}
+}
