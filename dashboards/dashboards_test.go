@@ -339,6 +339,7 @@ func TestLoadMergesSettingsWithDefaults(t *testing.T) {
 	want.Folder, want.Thresholds.Containment = "Bots", Limit{0.7, 0.5}
 	low := rules.Settings[rules.Score](want.Rules.Alerts, "BotCSATLow")
 	low.Below = 3.8
+	low.Chosen = true
 	want.Rules.Alerts["BotCSATLow"] = low
 	require.Equal(t, want, c)
 	c, _, err = Load(strings.NewReader(""))

@@ -130,6 +130,7 @@ type Score struct {
 	Window   Duration `yaml:"window" doc:"Time window to evaluate."`
 	Below    float64  `yaml:"below" least:"1" most:"5" lenient:"true" doc:"Threshold for the average rating, from 1 to 5."`
 	MinCount float64  `yaml:"min_count" doc:"Minimum number of CSAT ratings in the window."`
+	Chosen   bool     `yaml:"-"` // the configuration file names the threshold, even with its default value
 }
 
 // ScoreDrop configures an alert on a drop in the average CSAT rating. The settings after Adaptive

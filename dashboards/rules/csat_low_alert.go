@@ -24,7 +24,7 @@ func (sel selection) csatLow(s Score) {
 		low = low.And(sel.existedAgo(csat.Denominator, s.Window).Or(sel.csatClearlyBelow(s.Below, s.Window)))
 	}
 	starts := low
-	if defaults, _ := sel.spec.defaults.(Score); s.Below == defaults.Below && s.Severity != critical {
+	if !s.Chosen && s.Severity != critical {
 		starts = low.Unless(sel.csatDropReported(s), perBot...)
 	}
 	sel.addAlert(Alert{

@@ -93,7 +93,7 @@ func isTuned(s, defaults settings) bool {
 	return false
 }
 
-// markChosen sets [Rate.Chosen] for the alerts whose threshold or severity is in the YAML.
+// markChosen sets [Rate.Chosen] and [Score.Chosen] for the alerts whose threshold or severity is in the YAML.
 func (a Alerts) markChosen(decode func(any) error) error {
 	var written map[string]any
 	if err := decode(&written); err != nil {
@@ -102,6 +102,9 @@ func (a Alerts) markChosen(decode func(any) error) error {
 	for key, value := range written {
 		named, _ := value.(map[string]any)
 		if _, ok := a[key].(Rate); ok && (named["above"] != nil || named["severity"] != nil) {
+			a.set(key, "Chosen", true)
+		}
+		if _, ok := a[key].(Score); ok && named["below"] != nil {
 			a.set(key, "Chosen", true)
 		}
 	}
@@ -114,6 +117,10 @@ func sameValues(a, b settings) bool {
 		if rate, ok := s.(Rate); ok {
 			rate.Chosen = false
 			return rate
+		}
+		if score, ok := s.(Score); ok {
+			score.Chosen = false
+			return score
 		}
 		return s
 	}
