@@ -1,22 +1,37 @@
 package collectors
 
 import (
+	"slices"
+
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// Baseline declares that the exporter learns the usual value of a KPI.
+// Baseline declares that the exporter learns the usual value of a KPI. It is declared next to the KPI, and listed in
+// [Module.Baselines].
 type Baseline struct {
-	Name  string // value of the label kpi
-	KPI   KPI
-	Scale baseline.Scale
-	Per   []metric.Label // labels, besides bot and channel, for whose values the KPI is learned separately
+	Name     string // value of the label kpi
+	Scale    baseline.Scale
+	Per      []metric.Label // labels, besides bot and channel, for whose values the KPI is learned separately; Tool or Segment comes first
+	Measures []Measure
+
+	kinds  []event.Kind // kinds of the events that are observed; empty if closed chats are observed instead
+	capped bool         // whether MaxFailuresPerChat applies
+}
+
+// Measure is a quotient that a [Baseline] learns. Its denominator counts the observations, and its numerator sums
+// their values. A Set reads them from the tallies in [KPI.PerChat].
+type Measure struct {
+	KPI     KPI
+	Outcome string // value of the label outcome, which distinguishes the measures of one baseline
 }
 
 // MaxFailuresPerChat is the number of failures, such as fallbacks, after which a baseline ignores the rest of a chat.
 const MaxFailuresPerChat = 2
 
-// Metrics that compare KPIs with their usual values.
+// Metrics that compare KPIs with their usual values. They belong to no module.
 var (
 	BaselineKPI = metric.OneOf("kpi", "handover", "csat", "fallback", "abandonment", "negative_feedback", "llm_errors", "tool_errors",
 		"segment_outcome")
@@ -30,20 +45,18 @@ var (
 		"Variance that chance causes in the sum of the observed values.")
 	BaselineTolerance = baselineCounter("bot_baseline_tolerance_total",
 		"Amount by which the sum of the observed values can be worse than expected on an ordinary bad day.")
+
+	BaselineMetrics = []*metric.Def{BaselineObservations, BaselineObserved, BaselineExpected, BaselineVariance, BaselineTolerance}
 )
 
 func baselineCounter(name, help string) *metric.Def {
-	return metric.Counter(name, help, BaselineKPI, Tool.OrNone(), Segment.OrNone(), SegmentChats.Label("outcome"))
+	return metric.Counter(name, help, BaselineKPI, Tool.OrNone(), Segment.OrNone(), metric.EnumLabel[session.Outcome]("outcome"))
 }
 
-// Baselines of KPIs.
-var (
-	HandoverBaseline    = &Baseline{Name: "handover", KPI: ChatsHandoverRate, Scale: baseline.Rate}
-	CSATBaseline        = &Baseline{Name: "csat", KPI: AverageFirstScore, Scale: baseline.Rating}
-	FallbackBaseline    = &Baseline{Name: "fallback", KPI: FallbackRate, Scale: baseline.Rate}
-	AbandonmentBaseline = &Baseline{Name: "abandonment", KPI: AbandonedChats, Scale: baseline.Rate}
-	FeedbackBaseline    = &Baseline{Name: "negative_feedback", KPI: NegativeFirstShare, Scale: baseline.Rate}
-	LLMErrorBaseline    = &Baseline{Name: "llm_errors", KPI: FailedLLMCalls, Scale: baseline.Rate}
-	ToolErrorBaseline   = &Baseline{Name: "tool_errors", KPI: FailedCallsOfTools, Scale: baseline.Rate, Per: []metric.Label{Tool}}
-	SegmentBaseline     = &Baseline{Name: "segment_outcome", Scale: baseline.Rate, Per: []metric.Label{Segment, SegmentChats.Label("outcome")}}
-)
+// IsBaseline reports whether d is one of the [BaselineMetrics].
+func IsBaseline(d *metric.Def) bool { return slices.Contains(BaselineMetrics, d) }
+
+// isPer reports whether the KPI is learned separately for each value of the label, which is Tool or Segment.
+func (b *Baseline) isPer(label *metric.Label) bool {
+	return len(b.Per) > 0 && b.Per[0].Name == label.Name
+}

@@ -3,6 +3,7 @@ package collectors
 import (
 	"slices"
 
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -112,6 +113,15 @@ var (
 	explicitOutcomes = ended(session.Unengaged).And(ended(session.Resolved)).And(ended(session.Transferred))
 )
 
+// Baselines of chats.
+var (
+	FallbackBaseline = &Baseline{
+		Name: "fallback", Scale: baseline.Rate, Measures: []Measure{{KPI: FallbackRate}},
+		kinds: []event.Kind{event.MessageBot}, capped: true,
+	}
+	AbandonmentBaseline = &Baseline{Name: "abandonment", Scale: baseline.Rate, Measures: []Measure{{KPI: AbandonedChats}}}
+)
+
 // The numerators and denominators of the KPIs for a single chat.
 var (
 	startedChats   = ChatTally("chats", func(*session.Chat) bool { return true })
@@ -215,6 +225,7 @@ func newChats(d deps) *Module {
 		KPIs: []KPI{
 			Chats, LengthOfChat, MessagesPerChat, Containment, AbandonedChats, FallbackRate, TimeToAnswer, ProactiveReplyRate,
 		},
+		Baselines:  []*Baseline{FallbackBaseline, AbandonmentBaseline},
 		Breakdowns: []Breakdown{outcomeTable},
 		Headlines:  []KPI{OpenChats, Chats, Containment, LengthOfChat},
 	}

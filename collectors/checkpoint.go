@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -40,7 +41,7 @@ var optionalMetrics = slices.Collect(maps.Values(optionalSections))
 // therefore differ between replicas.
 func IsOptionalSection(section string) bool {
 	return optionalSections[section] != nil || section == slotsSection || section == session.VisitsSection ||
-		section == session.HandledSection
+		section == session.HandledSection || section == session.FailuresSection || section == BaselinesSection
 }
 
 // optionalState returns the metric that is saved in the named optional section.
@@ -53,7 +54,11 @@ func (s *Set) optionalState(section string) metric.Saver {
 // checkpoint. The large tables are copy-on-write, so their sections can be written later while the
 // Set continues to change.
 func (s *Set) Sections() []codec.Section {
-	return append(s.smallSections(), s.sessions.Sections()...)
+	list := append(s.smallSections(), s.sessions.Sections()...)
+	if !s.profiles.stopped {
+		list = append(list, s.profiles.section())
+	}
+	return list
 }
 
 // smallSections returns the checkpoint sections for the metrics and the bot and channel names. It
@@ -153,6 +158,7 @@ func (s *Set) Reconfigure(cfg Config) *Set {
 	}
 	err := next.restore(saved, func(sectionReader) error {
 		next.sessions.MigrateFrom(s.sessions)
+		next.profiles.adopt(s.profiles)
 		return nil
 	})
 	if err != nil {
@@ -165,7 +171,17 @@ func (s *Set) Reconfigure(cfg Config) *Set {
 // sections were saved with. A module or metric that is missing from the checkpoint is assumed to be
 // new and starts at zero. An error names the section that could not be loaded.
 func (s *Set) Restore(saved []RawSection) error {
-	return s.restore(saved, func(read sectionReader) error { return s.sessions.Restore(read) })
+	return s.restore(saved, func(read sectionReader) error {
+		if err := s.sessions.Restore(read); err != nil {
+			return err
+		}
+		err := read(BaselinesSection, moduleVersion, s.profiles.load)
+		if errors.Is(err, codec.ErrMissingSection) {
+			s.StopBaselines()
+			return nil
+		}
+		return err
+	})
 }
 
 // sectionReader decodes the named checkpoint section by passing it to the get callback. It fails if
@@ -173,7 +189,7 @@ func (s *Set) Restore(saved []RawSection) error {
 // bytes unread.
 type sectionReader = func(name string, version uint64, get func(*codec.Reader)) error
 
-func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) error {
+func (s *Set) restore(saved []RawSection, largeSections func(sectionReader) error) error {
 	byName := map[string]RawSection{}
 	for _, v := range saved {
 		byName[v.Name] = v
@@ -199,7 +215,7 @@ func (s *Set) restore(saved []RawSection, sessions func(sectionReader) error) er
 	for _, g := range s.stateful {
 		g.Grow()
 	}
-	if err := sessions(read); err != nil {
+	if err := largeSections(read); err != nil {
 		return err
 	}
 	for name, d := range optionalSections {

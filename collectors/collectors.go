@@ -31,10 +31,12 @@ type Module struct {
 	Releases    Count       // counts the releases of bots; empty in all modules but one
 	ChatColumns []KPI       // further counts that have a [KPI.PerChat], for the table of chats
 	UserGauges  []UserGauge // the gauges that count unique users in rolling windows
+	Baselines   []*Baseline // the KPIs whose usual values are learned
 
-	families []metric.Family // the module's metrics with their values; Defs is derived from this list
-	kinds    []event.Kind    // event kinds for which the count function is called
-	field    string          // event field that the module needs, such as "data.topic"; empty if it only needs event kinds
+	families  []metric.Family    // the module's metrics with their values; Defs is derived from this list
+	kinds     []event.Kind       // event kinds for which the count function is called
+	field     string             // event field that the module needs, such as "data.topic"; empty if it only needs event kinds
+	itemLimit *metric.LabelLimit // limits the first label in [Baseline.Per]
 	// count updates the module's metrics. It is called for the event kinds listed above, and also
 	// when chats close or daily message counts are reported. It must not retain its argument, which
 	// is reused.

@@ -3,6 +3,7 @@ package collectors
 import (
 	"slices"
 
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -74,6 +75,12 @@ var (
 	allRated = NetChange(FeedbackRatings).withLegacy(All(Feedback))
 )
 
+// FeedbackBaseline observes the first rating of each response, unless it is neutral.
+var FeedbackBaseline = &Baseline{
+	Name: "negative_feedback", Scale: baseline.Rate, Measures: []Measure{{KPI: NegativeFirstShare.perChat(firstNegatives, firstThumbs)}},
+	kinds: []event.Kind{event.FeedbackGiven}, capped: true,
+}
+
 // The numerators and denominators of the KPIs for a single chat.
 var (
 	reviewableMessages = EventTally("reviewable", func(f *session.Fact) bool { return f.NewReviewable })
@@ -81,6 +88,8 @@ var (
 	negativeRatings    = ratingTally("negative", event.Negative)
 	neutralRatings     = ratingTally("neutral", event.Neutral)
 	thumbRatings       = ratingTally("thumbs", event.Positive, event.Negative)
+	firstNegatives     = firstRatingTally("first_negative", event.Negative)
+	firstThumbs        = firstRatingTally("first_thumbs", event.Positive, event.Negative)
 )
 
 // ratingTally returns a Tally of the responses whose current rating is one of the given ratings.
@@ -91,6 +100,11 @@ func ratingTally(name string, ratings ...event.Rating) *Tally {
 		}
 		return oneIf(slices.Contains(ratings, f.Rating)) - oneIf(slices.Contains(ratings, f.ChangedFrom))
 	}}
+}
+
+// firstRatingTally returns a Tally of the responses whose first rating is one of the given ratings.
+func firstRatingTally(name string, ratings ...event.Rating) *Tally {
+	return EventTally(name, func(f *session.Fact) bool { return f.FirstRating && slices.Contains(ratings, f.Rating) })
 }
 
 // rated selects the responses whose current rating is one of r.
@@ -137,6 +151,7 @@ func newFeedback(d deps) *Module {
 			signal("responses that are marked as reviewable", All(ReviewableResponses)).inferred(),
 		},
 		KPIs:        []KPI{RatedResponses, PositiveFeedback, NegativeFeedback, NeutralFeedback, NoFeedback, PositiveShare, ChatsByRatings},
+		Baselines:   []*Baseline{FeedbackBaseline},
 		Breakdowns:  []Breakdown{feedbackTable},
 		ChatColumns: []KPI{Reviewable},
 		Headlines:   []KPI{PositiveShare, PositiveFeedback, NegativeFeedback, NoFeedback},

@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -84,9 +85,17 @@ var (
 		perChat(missedRequests, decidedRequests)
 )
 
+// HandoverBaseline observes a chat when it starts, and its handover at the first request, because the chat may close hours later.
+var HandoverBaseline = &Baseline{
+	Name: "handover", Scale: baseline.Rate, Measures: []Measure{{KPI: ChatsHandoverRate.perChat(firstRequests, chatStarts)}},
+	kinds: event.KindsWithRole(event.UserActs),
+}
+
 // The numerators and denominators of the KPIs for a single chat.
 var (
 	allRequests      = kindTally("handover_requests", event.HandoverRequested)
+	chatStarts       = EventTally("chat_starts", func(f *session.Fact) bool { return f.Initiator != session.NotStarted })
+	firstRequests    = EventTally("first_requests", func(f *session.Fact) bool { return f.FirstRequest })
 	chatsWithRequest = ChatTally("handover_chats", func(c *session.Chat) bool { return c.Requested })
 	acceptedRequests = EventTally("handovers_accepted", func(f *session.Fact) bool { return f.Accepted })
 	missedRequests   = ChatTally("handovers_missed", func(c *session.Chat) bool { return c.Unanswered })
@@ -148,6 +157,7 @@ func newHandover(d deps) *Module {
 			UsersHandoverRate, ChatsHandoverRate, ChatsWithRequests, ChatsWithoutRequests,
 			DirectRequests, RequestsAfterFailure, RequestsByButton, WaitForOperator, UnansweredRequests,
 		},
+		Baselines:   []*Baseline{HandoverBaseline},
 		Breakdowns:  []Breakdown{requestTable},
 		ChatColumns: []KPI{countOf(All(HandoverRequests)).perChat(allRequests, nil)},
 		Headlines:   []KPI{WaitingNow, ChatsHandoverRate, ChatsWithRequests, WaitForOperator},

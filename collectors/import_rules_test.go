@@ -75,7 +75,8 @@ func under(pkg string, dirs ...string) bool {
 // allowedInternal lists, for each package under collectors/, the other packages of this repository
 // that it may import.
 var allowedInternal = map[string][]string{
-	"collectors":                        {"collectors/session", "collectors/metric", "collectors/codec", "collectors/event"},
+	"collectors/baseline":               {"collectors/codec"},
+	"collectors":                        {"collectors/baseline", "collectors/session", "collectors/metric", "collectors/codec", "collectors/event"},
 	"collectors/session":                {"collectors/metric", "collectors/session/internal/table", "collectors/codec", "collectors/event"},
 	"collectors/metric":                 {"collectors/codec"},
 	"collectors/session/internal/table": {"collectors/codec"},

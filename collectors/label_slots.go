@@ -14,7 +14,7 @@ const slotsSection = "label_slots"
 // Removals returns how many series have been removed since the Set was created or restored, because
 // their label values were retired (see [metric.LabelLimit]). As long as the result stays the same,
 // the families only gain series, and the index of a series does not change.
-func (s *Set) Removals() uint64 { return s.pairs.Removals() }
+func (s *Set) Removals() uint64 { return s.pairs.Removals() + s.profiles.removals }
 
 // RetiredFamilies returns the counts of all removed series, with "__other__" in place of the retired
 // label values. Add them to [Set.Families] to get all-time totals. They must not be exposed to

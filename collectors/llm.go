@@ -3,6 +3,7 @@ package collectors
 import (
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -70,6 +71,12 @@ var (
 		"Number of LLM calls that used tokens but have no known cost. The LLM cost does not include these calls.",
 		All(LLMUnpricedCalls)).formerly("Calls without a price").perChat(unpricedCalls, nil)
 )
+
+// LLMErrorBaseline observes the calls to all models together.
+var LLMErrorBaseline = &Baseline{
+	Name: "llm_errors", Scale: baseline.Rate, Measures: []Measure{{KPI: FailedLLMCalls}},
+	kinds: []event.Kind{event.LLMCalled}, capped: true,
+}
 
 // The numerators and denominators of the KPIs for a single chat.
 var (
@@ -145,6 +152,7 @@ func newLLM(d deps) *Module {
 		},
 		Signals:    []Signal{signal("LLM calls", All(LLMCalls), LLMDuration, LLMCost, LLMUnpricedCalls).reveals(AspectCost)},
 		KPIs:       []KPI{AllLLMCalls, FailedLLMCalls, MeanLLMCallDuration, Cost, UnpricedCalls},
+		Baselines:  []*Baseline{LLMErrorBaseline},
 		Breakdowns: []Breakdown{modelTable},
 		ChatColumns: []KPI{
 			countOf(All(LLMInputTokens)).perChat(inputTokens, nil),

@@ -3,6 +3,7 @@ package collectors
 import (
 	"strconv"
 
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -64,6 +65,12 @@ var (
 	allVotes = NetChange(CSATVotes).withLegacy(All(CSATScore))
 )
 
+// CSATBaseline observes the first CSAT rating of each chat.
+var CSATBaseline = &Baseline{
+	Name: "csat", Scale: baseline.Rating, Measures: []Measure{{KPI: AverageFirstScore.perChat(firstPoints, csatVotes)}},
+	kinds: []event.Kind{event.CSATSubmitted},
+}
+
 // VotesByScore returns the rows of the CSAT distribution as separate KPIs, from the lowest score to the highest.
 func VotesByScore() (list []KPI) {
 	for _, value := range CSATVotes.Label("score").Values {
@@ -77,6 +84,7 @@ var (
 	surveys        = kindTally("surveys", event.CSATOffered)
 	csatVotes      = EventTally("csat_votes", func(f *session.Fact) bool { return f.FirstCSAT })
 	csatPoints     = voteTally("csat", func(s event.Score) int64 { return int64(s) })
+	firstPoints    = &Tally{Name: "first_csat", OfEvent: func(f *session.Fact) int64 { return oneIf(f.FirstCSAT) * int64(f.CSAT) }}
 	satisfiedVotes = voteTally("satisfied_votes", func(s event.Score) int64 { return oneIf(s >= 4) })
 )
 
@@ -139,6 +147,7 @@ func newSatisfaction(d deps) *Module {
 			signal("CSAT survey offers", All(CSATOffered)),
 		},
 		KPIs:       []KPI{AverageScore, Votes, SatisfiedUsers, ResponseRate},
+		Baselines:  []*Baseline{CSATBaseline},
 		Breakdowns: []Breakdown{scoreTable},
 		Headlines:  []KPI{AverageScore, Votes, ResponseRate},
 	}

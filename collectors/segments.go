@@ -3,16 +3,16 @@ package collectors
 import (
 	"cmp"
 
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
 // Metrics of the segments module, which breaks the main KPIs down by a group that the bot chooses,
-// such as a customer, a plan or a region. No other metric has the segment label, so that a segment
+// such as a customer, a plan or a region. No other module has the segment label, so that a segment
 // needs only about ten series.
 var (
-	Segment      = metric.FreeFormLabel("segment", 200, metric.PerBotAndChannel)
 	SegmentChats = metric.Counter("bot_segment_chats_total",
 		"Number of closed chats that had a segment, by the chat's first segment and its outcome.",
 		Segment, metric.EnumLabel[session.Outcome]("outcome"))
@@ -39,6 +39,17 @@ var (
 		Unit: UnitMoney, Numerator: All(SegmentCost),
 	}.groupBy("LLM cost by segment", Segment, Currency)
 )
+
+// SegmentBaseline observes the outcomes of the engaged chats of each segment.
+var SegmentBaseline = &Baseline{
+	Name: "segment_outcome", Scale: baseline.Rate, Per: []metric.Label{Segment, SegmentChats.Label("outcome")},
+	Measures: []Measure{segmentMeasure(session.Escalated), segmentMeasure(session.Abandoned)},
+}
+
+func segmentMeasure(outcome session.Outcome) Measure {
+	chats := ChatTally(outcome.String(), func(c *session.Chat) bool { return c.Outcome == outcome })
+	return Measure{KPI: segmentRate(outcome).perChat(chats, engagedChats), Outcome: outcome.String()}
+}
 
 var segmentTable = breakdown("Segments",
 	"The rates are percentages of the engaged chats. The CSAT score is the average of the first rating of each chat.",
@@ -73,9 +84,10 @@ func newSegments(d deps) *Module {
 	cost := metric.NewFreeFormAmountVec(SegmentCost, d.pairs, d.overflow, limit, currencies)
 	return &Module{
 		Name: "segments", Title: "Segments",
-		families: []metric.Family{chats, votes, points, cost},
-		kinds:    []event.Kind{event.CSATSubmitted, event.LLMCalled},
-		field:    "data.segment",
+		families:  []metric.Family{chats, votes, points, cost},
+		kinds:     []event.Kind{event.CSATSubmitted, event.LLMCalled},
+		field:     "data.segment",
+		itemLimit: limit,
 		count: func(f *session.Fact) {
 			for i := range f.Closed {
 				if chat := &f.Closed[i]; chat.Started && chat.Segment != "" {
@@ -98,6 +110,7 @@ func newSegments(d deps) *Module {
 			containedOutcomes(segmentContainment.Numerator),
 		},
 		KPIs:       []KPI{ChatsBySegment},
+		Baselines:  []*Baseline{SegmentBaseline},
 		Breakdowns: []Breakdown{segmentTable},
 		Headlines:  []KPI{ChatsWithSegment, ChatsBySegment, CostBySegment},
 	}

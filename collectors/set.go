@@ -1,6 +1,8 @@
 package collectors
 
 import (
+	"slices"
+
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -18,8 +20,10 @@ type Set struct {
 	otherChan    metric.Row
 	stream       streamCounters
 	modules      []*Module
-	byKind       [][]*Module // the modules that subscribe to each event kind; the entry for event.None lists all modules
-	families     []metric.Family
+	byKind       [][]*Module     // the modules that subscribe to each event kind; the entry for event.None lists all modules
+	families     []metric.Family // the families of the modules
+	allFamilies  []metric.Family // also includes the baselines
+	profiles     *profiles
 	stateful     []metric.Stateful
 	bot, channel string              // optional; see Restrict
 	onClock      func(next int64)    // optional; see OnClock
@@ -51,7 +55,8 @@ func New(cfg Config) *Set {
 	return s
 }
 
-// Samples returns the number of samples that a scrape response contains for all metrics of the Set.
+// Samples returns the number of samples that a scrape response contains for the metrics of all modules. Config.MaxSeries
+// limits this number, which excludes the baselines.
 func (s *Set) Samples() int { return metric.Samples(s.families) }
 
 func newSet(cfg Config) *Set {
@@ -75,6 +80,8 @@ func newSet(cfg Config) *Set {
 			}
 		}
 	}
+	s.profiles = newProfiles(s.modules, s.pairs, s.sessions)
+	s.allFamilies = slices.Concat(s.families, s.profiles.families())
 	return s
 }
 
@@ -141,6 +148,7 @@ func (s *Set) count(f *session.Fact) {
 	for _, m := range targets {
 		m.count(f)
 	}
+	s.profiles.count(f)
 	if s.onFact != nil {
 		s.onFact(f)
 	}
@@ -199,6 +207,6 @@ func (s *Set) Clock() int64 { return s.sessions.Clock() }
 // PairLabels returns the values of the labels bot and channel for a pair.
 func (s *Set) PairLabels(p metric.Pair) (bot, channel string) { return s.pairs.Labels(p) }
 
-// Families returns all metric families, ordered by module. The list does not change during the
-// lifetime of the Set.
-func (s *Set) Families() []metric.Family { return s.families }
+// Families returns all metric families, ordered by module and followed by the baselines. The list does not
+// change during the lifetime of the Set.
+func (s *Set) Families() []metric.Family { return s.allFamilies }

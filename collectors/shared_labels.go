@@ -11,13 +11,15 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Labels that several modules share.
+// Labels that modules share with each other or with the baselines.
 var (
 	Device  = metric.FreeFormLabel("device", 20, metric.PerExporter)
 	Browser = metric.FreeFormLabel("browser", 50, metric.PerExporter)
 	Window  = metric.OneOf("window", "1d", "7d", "30d")
 	Rating  = metric.EnumLabel[thumbs]("rating")
 	Error   = metric.FreeFormLabel("error", 20, metric.PerBotAndChannel).OrNone()
+	Tool    = metric.FreeFormLabel("tool", 100, metric.PerBotAndChannel)
+	Segment = metric.FreeFormLabel("segment", 200, metric.PerBotAndChannel)
 )
 
 // thumbs is a rating used as a label value. Withdrawn ratings have no label value.

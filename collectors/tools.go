@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -9,7 +10,6 @@ import (
 // Metrics of the tools module, which tracks calls to tools, APIs and knowledge bases, including
 // their errors and duration.
 var (
-	Tool      = metric.FreeFormLabel("tool", 100, metric.PerBotAndChannel)
 	ToolCalls = metric.Counter("bot_tool_calls_total",
 		"Number of tool calls. The error label is empty for successful calls.",
 		Tool, Error)
@@ -27,6 +27,12 @@ var (
 		"Percentage of tool calls that failed with an error.",
 		Failed(ToolCalls), All(ToolCalls)).formerly("Failed tool calls").within().perChat(failedToolCalls, toolCalls)
 )
+
+// ToolErrorBaseline observes the calls to each tool.
+var ToolErrorBaseline = &Baseline{
+	Name: "tool_errors", Scale: baseline.Rate, Per: []metric.Label{Tool}, Measures: []Measure{{KPI: FailedCallsOfTools}},
+	kinds: []event.Kind{event.ToolCalled}, capped: true,
+}
 
 // The numerators and denominators of the KPIs for a single chat.
 var (
@@ -47,8 +53,9 @@ func newTools(d deps) *Module {
 	duration := metric.NewFreeFormHistogramVec(ToolDuration, d.pairs, d.overflow, names)
 	return &Module{
 		Name: "tools", Title: "Tools",
-		families: []metric.Family{calls, duration},
-		kinds:    []event.Kind{event.ToolCalled},
+		families:  []metric.Family{calls, duration},
+		kinds:     []event.Kind{event.ToolCalled},
+		itemLimit: names,
 		count: func(f *session.Fact) {
 			if f.Kind != event.ToolCalled {
 				return
@@ -60,6 +67,7 @@ func newTools(d deps) *Module {
 		},
 		Signals:    []Signal{signal("tool calls", All(ToolCalls), ToolDuration)},
 		KPIs:       []KPI{CallsOfTools, FailedCallsOfTools},
+		Baselines:  []*Baseline{ToolErrorBaseline},
 		Breakdowns: []Breakdown{toolTable},
 		Headlines:  []KPI{CallsOfTools, FailedCallsOfTools, CallsOfTools.groupBy("Tool calls by tool", Tool).formerly("Calls by tool")},
 	}

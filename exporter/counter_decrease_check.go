@@ -62,6 +62,9 @@ func (c *counterSnapshot) decreased(previous *counterSnapshot) error {
 		return nil
 	}
 	for i, f := range c.set.Families() {
+		if collectors.IsBaseline(f.Def()) && c.removals != previous.removals {
+			continue // the totals of a retired profile are not kept
+		}
 		if _, ok := f.(metric.Retiring); ok && c.removals != previous.removals { // the indexes of the series may have changed
 			old := previous.totals[i]
 			now := c.totals[i]

@@ -2,9 +2,20 @@ package baseline
 
 import (
 	"math"
+	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 )
+
+// MinSavedBytes is a lower bound for the size of the output of [Profile.Save].
+const MinSavedBytes = 2 * hoursPerDay
+
+// Clone returns a copy that can change while p is being saved.
+func (p *Profile) Clone() *Profile {
+	clone := *p
+	clone.past = slices.Clone(p.past)
+	return &clone
+}
 
 // Save writes the totals and the observations. The forecast is derived from them, so a release can
 // change how it learns without changing this encoding.
@@ -24,17 +35,23 @@ func (p *Profile) Save(w *codec.Writer) {
 func (p *Profile) Load(r *codec.Reader) {
 	for _, total := range p.totals.fields() {
 		*total = math.Float64frombits(r.Word())
+		if *total < 0 || math.IsNaN(*total) || math.IsInf(*total, 0) {
+			r.Fail()
+		}
 	}
 	p.hour = r.Int()
 	p.today.load(r)
 	days := r.Len(2 * hoursPerDay)
-	if p.hour < 0 || days > Days {
+	if p.hour < 0 || p.today.number != p.hour/hoursPerDay || days > Days {
 		r.Fail()
 		return
 	}
 	p.past = make([]day, days)
 	for i := range p.past {
 		p.past[i].load(r)
+		if number := p.past[i].number; number < 0 || number >= p.today.number {
+			r.Fail()
+		}
 	}
 }
 

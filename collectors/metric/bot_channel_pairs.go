@@ -49,6 +49,12 @@ func (p *Pairs) Len() int { return len(p.list) }
 // Labels returns the bot and channel label values of pair i.
 func (p *Pairs) Labels(i Pair) (bot, channel string) { return p.list[i].bot, p.list[i].channel }
 
+// Find returns the pair that has the given label values, and reports whether there is one.
+func (p *Pairs) Find(bot, channel string) (Pair, bool) {
+	pair, ok := p.known[[2]string{bot, channel}]
+	return pair, ok
+}
+
 // Overflow reports whether any bot or channel has exceeded a limit and been replaced with
 // "__other__".
 func (p *Pairs) Overflow() bool { return p.overflow }

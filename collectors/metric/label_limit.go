@@ -104,6 +104,18 @@ func (l *LabelLimit) admit(k *seriesKey, positions []int, clock int64) bool {
 	return true
 }
 
+// Lookup returns the label value under which a value is counted, without admitting it. The limit must apply to
+// one label per bot and channel.
+func (l *LabelLimit) Lookup(p Pair, value string) string {
+	if l.last < len(l.slots) && l.slots[l.last].admittedKey == (admittedKey{pair: p, a: value}) {
+		return l.slots[l.last].a
+	}
+	if i, ok := l.seen[admittedKey{pair: p, a: Truncate(value)}]; ok {
+		return l.slots[i].a
+	}
+	return Other
+}
+
 // use never lowers the time, which can be ahead of stream time after [LabelLimit.AssumeUsed].
 func (s *slot) use(clock int64) { s.lastUsed = max(s.lastUsed, clock) }
 

@@ -36,6 +36,15 @@ func followLimits[V seriesValues[V]](live, retired V, limits []*LabelLimit) {
 	}
 }
 
+// OnRetire registers a function that removes the series of a retired value. It is not called after [Pairs.KeepRetiredSeries].
+func (l *LabelLimit) OnRetire(pairs *Pairs, remove func(p Pair, value string)) {
+	l.followers = append(l.followers, func(a admittedKey, _ int64) {
+		if !pairs.keepRetired {
+			remove(a.pair, a.a)
+		}
+	})
+}
+
 // moveSeries removes the series with the label value a from one family, and adds their counts to
 // the series of another family that have Other in place of a. The two families may be the same.
 func moveSeries[V seriesValues[V]](from, to V, l boundLimit, a admittedKey) {

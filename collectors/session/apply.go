@@ -18,7 +18,7 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 		t.applyStandaloneSegment(f)
 		return f
 	}
-	key := t.chatKey(e)
+	key := t.keyOf(f)
 	message := uint64(0)
 	if f.Message != "" {
 		message = t.hash.message(key, f.Message)
@@ -71,8 +71,13 @@ func (t *State) Apply(e *event.Event, stored int64) *Fact {
 	return f
 }
 
-// chatKey returns the key under which the tables store the event's chat.
-func (t *State) chatKey(e *event.Event) uint64 { return t.hash.hash('c', e.Bot, e.Channel, e.Chat).Hi }
+// keyOf returns the key under which the tables store the event's chat.
+func (t *State) keyOf(f *Fact) uint64 {
+	if f.key == 0 {
+		f.key = t.hash.hash('c', f.Bot, f.Channel, f.Chat).Hi
+	}
+	return f.key
+}
 
 // findOrOpen returns the index of the event's chat, or 0 if the chat is not open. It opens the chat
 // if the event's kind allows that. If the chat had already timed out when the event happened,
@@ -196,6 +201,7 @@ func (t *State) update(f *Fact, i uint32, c *chat, key uint64) {
 		f.Initiator, f.ProactiveResult = t.chats.markStarted(c, f.Kind)
 		t.ratings.csat.Delete(key) // a new chat can be rated afresh, so forget the CSAT rating of the last chat with this ID
 		t.segments.closed.Delete(key)
+		t.failures.chats.Delete(key)
 	}
 	switch f.Kind {
 	case event.MessageUser:

@@ -36,6 +36,7 @@ func (t *State) Sections() []codec.Section {
 		section(SegmentsSection, t.segments.freeze()),
 		section(VisitsSection, t.users.pastMidnight.Freeze(putPastMidnight)),
 		section(HandledSection, t.handled.freeze()),
+		section(FailuresSection, t.failures.freeze()),
 		section("session.messages", t.ratings.messages.Freeze(putRatedMessage)),
 		section("session.votes", t.ratings.csat.Freeze(func(w *codec.Writer, v *csatRating) { w.Uint(uint64(v.score)) })),
 		section("session.dedup", t.dedup.known.Freeze()),
@@ -82,6 +83,7 @@ func (t *State) Restore(read func(section string, version uint64, get func(*code
 		{SegmentsSection, t.segments.load},
 		{VisitsSection, func(r *codec.Reader) { t.users.pastMidnight.Restore(r, getPastMidnight) }},
 		{HandledSection, t.loadHandled},
+		{FailuresSection, t.failures.load},
 	} {
 		if err := read(s.name, StateVersion, s.get); err != nil && !errors.Is(err, codec.ErrMissingSection) {
 			return err

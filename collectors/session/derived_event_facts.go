@@ -21,6 +21,7 @@ type Fact struct {
 	Session      uint32      // unique serial number of the event's chat; 0 if the chat is not open
 	ChatSegment  string      // segment of the open chat, or of the rated chat for a CSAT rating; can differ from Event.Segment
 	chat         uint32      // index of the chat, if it is still open after the event
+	key          uint64      // cached result of State.keyOf
 
 	Closed []Chat // chats that were just closed, in the order in which they closed
 	Days   []Day  // if a day just ended, how many users sent each number of messages on it

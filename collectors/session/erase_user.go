@@ -147,6 +147,7 @@ func (t *State) Rekey(key [16]byte) {
 	t.ratings.messages.Reset()
 	t.ratings.csat.Reset()
 	t.handled = newHandledChats(t.cfg)
+	t.failures = failures{}
 	t.ended.Reset()
 	t.contacts.Reset()
 	t.segments.closed.Reset()

@@ -5,6 +5,7 @@ import (
 
 	"github.com/dchest/siphash"
 
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session/internal/table"
 )
 
@@ -52,6 +53,14 @@ func (h *hasher) message(chat uint64, id string) uint64 {
 	h.buf = append(h.buf[:0], 'm')
 	h.buf = binary.LittleEndian.AppendUint64(h.buf, chat)
 	h.buf = append(h.buf, id...)
+	return h.sum().Hi
+}
+
+// failure returns the hash of a kind of failure within a chat.
+func (h *hasher) failure(chat uint64, kind event.Kind, item string) uint64 {
+	h.buf = append(h.buf[:0], 'f', byte(kind))
+	h.buf = binary.LittleEndian.AppendUint64(h.buf, chat)
+	h.buf = append(h.buf, item...)
 	return h.sum().Hi
 }
 

@@ -30,6 +30,7 @@ func (t *State) MigrateFrom(old *State) {
 	t.ended = old.ended
 	t.contacts = old.contacts
 	t.segments = old.segments
+	t.failures = old.failures
 	t.chats.adopt(&old.chats, t.pairs)
 }
 

@@ -48,7 +48,7 @@ func (t *State) applyStandaloneSegment(f *Fact) {
 	if f.Chat == "" || !usesSegments {
 		return
 	}
-	key := t.chatKey(f.Event)
+	key := t.keyOf(f)
 	if i := t.chats.Get(key); i != 0 && !t.chats.timedOutAt(t.chats.At(i), f.At) {
 		f.ChatSegment = t.applySegment(key, f.Segment)
 	}

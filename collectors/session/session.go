@@ -32,6 +32,7 @@ type State struct {
 	ratings  ratings
 	handled  handledChats
 	segments segments
+	failures failures
 	ended    table.LRU[int64] // time of each recent chat.ended event, so that late events do not reopen the chat
 
 	devices    *metric.Limit
@@ -109,6 +110,7 @@ func (t *State) Advance(stored int64) *Fact {
 	f := t.reset(&t.none)
 	if shard, swept := t.users.advance(t.clock); swept {
 		t.handled.expire(shard, t.clock)
+		t.failures.expire(t.clock - t.ratings.window)
 	}
 	f.Days = t.days.advance(t.clock, f.Days)
 	for _, e := range t.chats.takeDue(t.clock) {

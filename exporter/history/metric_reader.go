@@ -38,8 +38,12 @@ var reportedSeries = sync.OnceValue(func() (list []collectors.Series) {
 	return list
 })
 
-// isRecorded reports whether the history has a metric. It omits the gauges that no report reads, such as timestamps.
+// isRecorded reports whether the history has a metric. It omits the baselines, and the gauges that no report reads,
+// such as timestamps.
 func isRecorded(def *metric.Def) bool {
+	if collectors.IsBaseline(def) {
+		return false
+	}
 	return def.Type != metric.TypeGauge || slices.ContainsFunc(reportedSeries(), func(s collectors.Series) bool { return s.Metric == def })
 }
 

@@ -1,0 +1,216 @@
+package collectors
+
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/collectors/session"
+)
+
+// The profiles of items, which are tools and segments, have their own bound so that they cannot displace a bot's profiles.
+const (
+	maxBotProfiles  = 10_000
+	maxItemProfiles = 6_000
+
+	// MaxBaselineSeries bounds the series of the five [BaselineMetrics], to which Config.MaxSeries does not apply.
+	MaxBaselineSeries = 5 * (maxBotProfiles + maxItemProfiles)
+)
+
+// profiles holds the profiles of all baselines, and passes observations to them.
+type profiles struct {
+	pairs    *metric.Pairs
+	sessions *session.State
+
+	learners []*learner
+	byKind   [][]*learner // the learners that observe each event kind
+	ofChats  []*learner   // the learners that observe closed chats
+
+	subjects []*subject // in the order of the series
+	items    int        // number of subjects that have an item
+	removals uint64     // see Set.Removals
+	stopped  bool       // see Set.StopBaselines
+	withheld bool       // see Set.StartBaselines
+}
+
+// learner indexes the subjects of one measure.
+type learner struct {
+	*Baseline
+	*Measure
+	limit  *metric.LabelLimit // limits the items; nil if the baseline has none
+	byPair []*subject
+	byItem map[subjectKey]*subject
+}
+
+type subjectKey struct {
+	pair metric.Pair
+	item string // the tool or segment, if any
+}
+
+// subject is a profile with the labels of its series.
+type subject struct {
+	subjectKey
+	learner *learner
+	start   int64 // stream time at which the series were created
+	profile *baseline.Profile
+	frozen  bool // a snapshot refers to the profile, so it must be copied before it changes
+}
+
+func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State) *profiles {
+	p := &profiles{pairs: pairs, sessions: sessions, byKind: make([][]*learner, len(event.Kinds())+1)}
+	for _, m := range modules {
+		for _, b := range m.Baselines {
+			for i := range b.Measures {
+				p.addLearner(&learner{Baseline: b, Measure: &b.Measures[i]}, m.itemLimit)
+			}
+		}
+	}
+	return p
+}
+
+func (p *profiles) addLearner(l *learner, limit *metric.LabelLimit) {
+	p.learners = append(p.learners, l)
+	for _, kind := range l.kinds {
+		p.byKind[kind] = append(p.byKind[kind], l)
+	}
+	if len(l.kinds) == 0 {
+		p.ofChats = append(p.ofChats, l)
+	}
+	if len(l.Per) > 0 {
+		l.limit = limit
+		l.byItem = map[subjectKey]*subject{}
+		limit.OnRetire(p.pairs, func(pair metric.Pair, item string) { p.remove(l, subjectKey{pair, item}) })
+	}
+}
+
+// learner returns the learner with the given values of the labels kpi and outcome, or nil if there is none.
+func (p *profiles) learner(kpi, outcome string) *learner {
+	for _, l := range p.learners {
+		if l.Name == kpi && l.Outcome == outcome {
+			return l
+		}
+	}
+	return nil
+}
+
+// count observes a fact. The modules must have counted it, because they admit new tools and segments.
+func (p *profiles) count(f *session.Fact) {
+	if p.stopped {
+		return
+	}
+	for i := range f.Closed {
+		for _, l := range p.ofChats {
+			p.observeChat(l, &f.Closed[i], f.Clock)
+		}
+	}
+	for _, l := range p.byKind[f.Kind] {
+		p.observeEvent(l, f)
+	}
+}
+
+func (p *profiles) observeChat(l *learner, chat *session.Chat, clock int64) {
+	count := l.KPI.PerChat.Denominator.OfEnd(chat)
+	if count == 0 {
+		return
+	}
+	if s := p.admit(l, chat.Pair, chat.Segment); s != nil {
+		sum := l.KPI.PerChat.Numerator.OfEnd(chat)
+		s.edit().Observe(clock, uint32(count), uint32(sum))
+	}
+}
+
+func (p *profiles) observeEvent(l *learner, f *session.Fact) {
+	count := l.KPI.PerChat.Denominator.OfEvent(f)
+	sum := l.KPI.PerChat.Numerator.OfEvent(f)
+	if count == 0 && sum == 0 {
+		return
+	}
+	s := p.admit(l, f.Pair, f.Tool)
+	if s == nil {
+		return
+	}
+	if l.capped && p.sessions.Failures(f, s.item) >= MaxFailuresPerChat {
+		return
+	}
+	if l.capped && sum > 0 {
+		p.sessions.AddFailure(f, s.item)
+	}
+	s.edit().Observe(f.Clock, uint32(count), uint32(sum))
+}
+
+// admit returns the subject of an observation, and creates it if necessary. It returns nil if the subject gets
+// no profile. The item is ignored if the baseline has no items.
+func (p *profiles) admit(l *learner, pair metric.Pair, item string) *subject {
+	key := subjectKey{pair: pair}
+	if l.limit != nil {
+		if item == "" {
+			return nil
+		}
+		key.item = l.limit.Lookup(pair, item)
+	}
+	if s := l.find(key); s != nil {
+		return s
+	}
+	mixesSegments := key.item == metric.Other && l.isPer(&Segment)
+	if mixesSegments || p.isFull(l) {
+		return nil
+	}
+	s := &subject{subjectKey: key, learner: l, start: p.sessions.Clock(), profile: baseline.NewProfile(l.Scale)}
+	p.add(s)
+	return s
+}
+
+// isFull reports whether the bound that applies to the learner's profiles has been reached.
+func (p *profiles) isFull(l *learner) bool {
+	if l.limit != nil {
+		return p.items >= maxItemProfiles
+	}
+	return len(p.subjects)-p.items >= maxBotProfiles
+}
+
+func (l *learner) find(key subjectKey) *subject {
+	if l.limit != nil {
+		return l.byItem[key]
+	}
+	if int(key.pair) < len(l.byPair) {
+		return l.byPair[key.pair]
+	}
+	return nil
+}
+
+func (p *profiles) add(s *subject) {
+	p.subjects = append(p.subjects, s)
+	l := s.learner
+	if l.limit != nil {
+		l.byItem[s.subjectKey] = s
+		p.items++
+		return
+	}
+	for len(l.byPair) <= int(s.pair) {
+		l.byPair = append(l.byPair, nil)
+	}
+	l.byPair[s.pair] = s
+}
+
+// remove removes the subject of a retired item.
+func (p *profiles) remove(l *learner, key subjectKey) {
+	s := l.byItem[key]
+	if s == nil {
+		return
+	}
+	delete(l.byItem, key)
+	i := slices.Index(p.subjects, s)
+	p.subjects = slices.Delete(p.subjects, i, i+1)
+	p.items--
+	p.removals += uint64(len(BaselineMetrics))
+}
+
+// edit returns the profile for writing.
+func (s *subject) edit() *baseline.Profile {
+	if s.frozen {
+		s.profile = s.profile.Clone()
+		s.frozen = false
+	}
+	return s.profile
+}

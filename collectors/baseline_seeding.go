@@ -1,0 +1,58 @@
+package collectors
+
+// StopBaselines saves time and memory for a caller that does not read the [BaselineMetrics]. Stopped baselines observe
+// nothing, and have no series and no checkpoint section. It must be called before the first message.
+func (s *Set) StopBaselines() { s.profiles.stopped = true }
+
+// BaselinesStopped reports whether the baselines are stopped. They also are after [Set.Restore] if the checkpoint has
+// no baselines, so that the caller can seed them first.
+func (s *Set) BaselinesStopped() bool { return s.profiles.stopped }
+
+// BaselineSubject identifies a profile by the values of its labels.
+type BaselineSubject struct {
+	Bot, Channel, KPI, Outcome string
+	Item                       string // the tool or segment, if any
+}
+
+// BaselineSeed holds earlier observations of one subject.
+type BaselineSeed struct {
+	*BaselineSubject
+	At         int64 // stream time
+	Count, Sum uint32
+}
+
+// SeedBaselines lets stopped baselines learn from earlier observations, which must be ordered by time. It skips
+// the bots, channels, tools and segments that the Set does not have.
+func (s *Set) SeedBaselines(seeds []BaselineSeed) {
+	if !s.profiles.stopped {
+		return
+	}
+	for _, seed := range seeds {
+		l := s.profiles.learner(seed.KPI, seed.Outcome)
+		pair, ok := s.pairs.Find(seed.Bot, seed.Channel)
+		if l == nil || !ok {
+			continue
+		}
+		if l.limit != nil && l.limit.Lookup(pair, seed.Item) != seed.Item {
+			continue
+		}
+		if subject := s.profiles.admit(l, pair, seed.Item); subject != nil {
+			subject.edit().Learn(seed.At, seed.Count, seed.Sum)
+		}
+	}
+}
+
+// StartBaselines starts stopped baselines. A replay after a crash would not repeat the seeding, so their
+// series are withheld until the caller has written a checkpoint and called [Set.ServeBaselines].
+func (s *Set) StartBaselines() {
+	if s.profiles.stopped {
+		s.profiles.stopped = false
+		s.profiles.withheld = true
+	}
+}
+
+// BaselinesWithheld reports whether the baselines are waiting for [Set.ServeBaselines].
+func (s *Set) BaselinesWithheld() bool { return s.profiles.withheld }
+
+// ServeBaselines reveals the series that [Set.StartBaselines] has withheld.
+func (s *Set) ServeBaselines() { s.profiles.withheld = false }
