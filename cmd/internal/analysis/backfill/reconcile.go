@@ -164,6 +164,9 @@ func (h *History) checkNoConflicts(ctx context.Context, db *dataDir, target []La
 // the gauges whose change over time is shown on dashboards.
 func cumulativeMetrics() map[*metric.Def]bool {
 	all := map[*metric.Def]bool{}
+	for _, d := range collectors.BaselineMetrics {
+		all[d] = true
+	}
 	for _, m := range collectors.Catalog() {
 		for _, d := range m.Defs {
 			all[d] = all[d] || d.Type != metric.TypeGauge

@@ -75,6 +75,7 @@ func New(cfg collectors.Config, o Options) (*Reader, *collectors.Set) {
 		open: map[uint32]*Record{}, latest: map[uint64]*Record{}, ids: map[DimensionValue]uint32{}, names: map[string]string{},
 		zone: cmp.Or(cfg.Session.Location, time.UTC),
 	}
+	r.set.StopBaselines()
 	r.set.OnFact(r.observe)
 	return r, r.set
 }

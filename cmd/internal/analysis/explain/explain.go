@@ -70,6 +70,7 @@ func New(cfg collectors.Config) *Explainer {
 		ex.maxIdle = max(ex.maxIdle, timeout)
 	}
 	ex.maxIdle += s.MaxFuture // an event's time may be this far ahead of stream time
+	ex.set.StopBaselines()
 	ex.set.OnFact(ex.describe)
 	return ex
 }
