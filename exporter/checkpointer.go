@@ -145,7 +145,7 @@ func (c *checkpointer) saveCheckpoint() error {
 	checkedAt := time.Now()
 	at := c.engine.Position()
 	forced := c.forced.Swap(false)
-	unchanged := c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.hasUnsavedSettings()
+	unchanged := c.exists && c.seq.Load() == at.Seq && c.epoch == at.Epoch && !c.engine.awaitsCheckpoint()
 	isNeeded := forced || !unchanged
 	if at.Created.IsZero() || !isNeeded {
 		c.savedAt.Store(&checkedAt)

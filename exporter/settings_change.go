@@ -19,20 +19,24 @@ func (e *Engine) applyPendingSettings() {
 	e.log.Info("applied changed settings; existing counts are kept", "changes", description, "from_message", e.position.Seq+1)
 }
 
-// hasUnsavedSettings reports whether a settings change requires a checkpoint even though no message
-// has arrived.
-func (e *Engine) hasUnsavedSettings() bool {
+// awaitsCheckpoint reports whether changed settings or seeded baselines require a checkpoint even though
+// no message has arrived.
+func (e *Engine) awaitsCheckpoint() bool {
 	e.mu.Lock()
 	defer e.mu.Unlock()
-	return !e.settingsSaved
+	baselinesWait := e.status.CaughtUp && e.set.BaselinesWithheld()
+	return !e.settingsSaved || baselinesWait
 }
 
 // checkpointSaved is called after a checkpoint has been written. If KPIs were withheld only because
 // a settings change had not been saved yet, and this checkpoint contains that change, the engine
-// starts serving them.
+// starts serving them. The same applies to seeded baselines.
 func (e *Engine) checkpointSaved(cp *Checkpoint) {
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	if cp.hasBaselines() {
+		e.set.ServeBaselines()
+	}
 	if e.settingsSaved || cp.Fingerprint != e.fingerprint {
 		return
 	}

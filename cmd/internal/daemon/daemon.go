@@ -23,6 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -248,8 +249,13 @@ func (d *daemon) run(ctx context.Context) (err error) {
 			reporter.Close()
 		})
 	}
-	if fill != nil {
-		background.Go(func() { fill.run(ctx) })
+	seedBaselines := func() {
+		engine.SeedBaselines(ctx, func() ([]history.File, error) { return storage.ListHistory(cli.CheckpointDir(d.storagePath)) })
+	}
+	if fill != nil && fill.pending.Load() {
+		background.Go(func() { fill.run(ctx, seedBaselines) })
+	} else {
+		seedBaselines()
 	}
 	background.Go(func() { d.publishTicks(ctx, source, engine) })
 

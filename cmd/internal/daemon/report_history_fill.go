@@ -38,7 +38,8 @@ func newHistoryFill(engine *exporter.Engine, store exporter.Store, stream *strea
 }
 
 // run fills the history if that is still necessary. It starts after the engine has caught up, so that it does not delay /metrics.
-func (f *historyFill) run(ctx context.Context) {
+// It calls attempted after each attempt, even if the attempt has failed.
+func (f *historyFill) run(ctx context.Context, attempted func()) {
 	defer f.pending.Store(false)
 	for wait := pollInterval; f.engine.HistoryMissedUntil() != 0; {
 		select {
@@ -50,9 +51,12 @@ func (f *historyFill) run(ctx context.Context) {
 			continue
 		}
 		start := time.Now()
-		switch err := f.attempt(ctx); {
-		case ctx.Err() != nil:
+		err := f.attempt(ctx)
+		if ctx.Err() != nil {
 			return
+		}
+		attempted()
+		switch {
 		case errors.Is(err, errNotEnoughMemory):
 			f.log.Warn(fillFailed+"; to try again, restart the exporter with a higher GOMEMLIMIT", "err", err)
 			return
@@ -80,6 +84,7 @@ func (f *historyFill) attempt(ctx context.Context) error {
 	}
 	cfg := f.engine.ConfiguredSettings()
 	set := collectors.New(cfg.KPIs)
+	set.StopBaselines()
 	fill := history.NewFill(set, cfg.KPIs, until, knownSince)
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)

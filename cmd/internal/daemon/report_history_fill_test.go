@@ -95,7 +95,7 @@ func TestFailedFillIsReportedAndDoesNotBlockReports(t *testing.T) {
 	}
 	_, fill := d.reportConfig(engine, store)
 	limit := debug.SetMemoryLimit(1 << 20)
-	fill.run(t.Context())
+	fill.run(t.Context(), func() {})
 	debug.SetMemoryLimit(limit)
 	assert.False(t, fill.pending.Load())
 	assert.Len(t, d.logged.lines("; to try again, restart the exporter with a higher GOMEMLIMIT"), 1)
@@ -104,7 +104,7 @@ func TestFailedFillIsReportedAndDoesNotBlockReports(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, fill := d.reportConfig(engine, store)
 		require.True(t, fill.pending.Load())
-		go fill.run(t.Context())
+		go fill.run(t.Context(), func() {})
 		time.Sleep(time.Second)
 		assert.False(t, fill.pending.Load())
 		time.Sleep(3 * time.Hour)
@@ -127,7 +127,7 @@ func TestFillAndNewLimitsWaitUntilTheEngineHasCaughtUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		_, fill := d.reportConfig(engine, store)
 		limits := &limitChanger{pending: []streamLimit{maxAgeLimit(oneDay)}} // An attempt would panic without a connection.
-		go fill.run(t.Context())
+		go fill.run(t.Context(), func() {})
 		go limits.retry(t.Context(), engine, stream.Position{})
 		time.Sleep(time.Minute)
 		assert.True(t, fill.pending.Load())
