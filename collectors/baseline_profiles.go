@@ -11,8 +11,8 @@ import (
 
 // The profiles of items, which are tools and segments, have their own bound so that they cannot displace a bot's profiles.
 const (
-	maxBotProfiles  = 10_000
-	maxItemProfiles = 6_000
+	maxBotProfiles  = 8000 // enough for all bots and channels that fit into the default Config.MaxSeries
+	maxItemProfiles = 8000
 
 	// MaxBaselineSeries bounds the series of the five [BaselineMetrics], to which Config.MaxSeries does not apply.
 	MaxBaselineSeries = 5 * (maxBotProfiles + maxItemProfiles)

@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 )
 
 func init() { unlistedKPIs["handover"] = []KPI{Takeovers} }
@@ -99,4 +101,17 @@ func TestAnonymousRequestIsCreditedToNextUser(t *testing.T) {
 	assert.Equal(t, 0.0, asked(ask, ev(1, "chat.ended", ""), userSays(2, "u")), "not credited in a later chat")
 	assert.Equal(t, 2.0, asked(ask, userSays(1, "u"), ev(2, "handover.requested", `"user":"v"`)))
 	assert.InDelta(t, 2.0/3, asked(ev(0, "handover.requested", `"user":"u"`), advanceTo(oneDay)), 1e-9, "the request has left the 1d window")
+}
+
+func TestHandoverBaselineObservesTheFirstRequestAtOnce(t *testing.T) {
+	request := event.Event{Kind: event.HandoverRequested, Via: event.ViaTakeover}
+	r := newBaselineRun(Defaults())
+	r.train(userMessage)
+	r.send("not started", botMessage)
+	r.send("c", userMessage, userMessage)
+	assert.Equal(t, "0 of 1", r.observed("handover"))
+	r.send("c", request, request)
+	assert.Equal(t, "1 of 1", r.observed("handover"))
+	r.send("starts with a request", request, chatEnd)
+	assert.Equal(t, "2 of 2", r.observed("handover"))
 }

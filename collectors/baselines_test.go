@@ -1,0 +1,321 @@
+package collectors
+
+import (
+	"fmt"
+	"hash/crc32"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+)
+
+// baselineRun applies events to a Set at a stream time that the test controls.
+type baselineRun struct {
+	*replayer
+	ids int
+}
+
+func newBaselineRun(cfg Config) *baselineRun {
+	r := &baselineRun{replayer: newReplayer(cfg)}
+	r.stored = moment(0).UnixNano()
+	return r
+}
+
+func (r *baselineRun) wait(d time.Duration) { r.stored += int64(d) }
+
+func (r *baselineRun) send(chat string, events ...event.Event) {
+	for _, e := range events {
+		r.ids++
+		e.ID, e.Message = strconv.Itoa(r.ids), strconv.Itoa(r.ids)
+		e.Bot, e.Channel, e.Chat = "b"+e.Bot, "web", chat
+		r.set.Apply(r.stored, &e, nil)
+	}
+}
+
+// train sends enough chats with the given events for their usual values to be known.
+func (r *baselineRun) train(events ...event.Event) {
+	for i := range 100 {
+		r.send(fmt.Sprint("training", i), events...)
+	}
+	r.wait(day)
+}
+
+// baselineValues returns the values of a baseline metric by kpi, item and outcome, summed over all bots.
+func baselineValues(s *Set, d *metric.Def) map[string]float64 {
+	values := map[string]float64{}
+	f := s.Families()[slices.IndexFunc(s.Families(), func(f metric.Family) bool { return f.Def() == d })]
+	for i, v := range f.(metric.Scalars).Read(nil, 0) {
+		labels := slices.DeleteFunc(f.Labels(nil, i)[2:], func(value string) bool { return value == "" })
+		values[strings.Join(labels, " ")] += v
+	}
+	return values
+}
+
+func (r *baselineRun) observed(subject string) string {
+	return fmt.Sprint(baselineValues(r.set, BaselineObserved)[subject], " of ", baselineValues(r.set, BaselineObservations)[subject])
+}
+
+var (
+	userMessage = event.Event{Kind: event.MessageUser}
+	botMessage  = event.Event{Kind: event.MessageBot}
+	chatEnd     = event.Event{Kind: event.ChatEnded}
+	thumbUp     = event.Event{Kind: event.FeedbackGiven, Rating: event.Positive}
+	thumbDown   = event.Event{Kind: event.FeedbackGiven, Rating: event.Negative}
+)
+
+func callOf(tool, failure string) event.Event {
+	return event.Event{Kind: event.ToolCalled, Tool: tool, Error: failure}
+}
+
+func inSegment(name string) event.Event { return event.Event{Kind: event.MessageUser, Segment: name} }
+
+func TestBaselinesAreDeclaredConsistently(t *testing.T) {
+	cappedKinds := map[event.Kind]bool{}
+	for _, l := range New(Defaults()).profiles.learners {
+		require.Contains(t, BaselineKPI.Values, l.Name)
+		if l.capped {
+			require.Len(t, l.kinds, 1, "failures are counted by event kind")
+			require.False(t, cappedKinds[l.kinds[0]], "%s shares its failures with another baseline", l.Name)
+			cappedKinds[l.kinds[0]] = true
+		}
+	}
+}
+
+func TestBaselineSeriesAppearTogetherAtZero(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.send("", event.Event{Kind: event.Custom})
+	require.Empty(t, baselineValues(r.set, BaselineObserved))
+	r.send("", callOf("search", ""))
+	all := series(r.set, r.stored)
+	for _, d := range BaselineMetrics {
+		require.Equal(t, map[string]float64{"tool_errors search": 0}, baselineValues(r.set, d))
+		require.Contains(t, all, d.Name+`{bot="b",channel="web",kpi="tool_errors",outcome="",segment="",tool="search"}`)
+	}
+	require.Len(t, all, r.set.Samples()+len(BaselineMetrics), "the series limit excludes the baselines")
+}
+
+func TestOneChatAddsAtMostTwoFailures(t *testing.T) {
+	for subject, c := range map[string]struct{ good, bad event.Event }{
+		"fallback":           {botMessage, event.Event{Kind: event.MessageBot, Fallback: true}},
+		"negative_feedback":  {thumbUp, thumbDown},
+		"llm_errors":         {llmCall("m", "", "USD"), llmCall("m", "timeout", "USD")},
+		"tool_errors search": {callOf("search", ""), callOf("search", "timeout")},
+	} {
+		t.Run(subject, func(t *testing.T) {
+			r := newBaselineRun(Defaults())
+			r.train(c.good)
+			r.send("angry", userMessage, c.good, c.bad, c.good, c.bad, c.good, c.bad)
+			require.Equal(t, "2 of 4", r.observed(subject))
+
+			r.replayer = r.restarted(t)
+			r.set = r.set.Reconfigure(Defaults())
+			r.send("angry", c.bad, chatEnd, c.bad)
+			require.Equal(t, "2 of 4", r.observed(subject), "after a restart and the end of the chat")
+
+			r.send("other", userMessage, c.bad)
+			require.Equal(t, "3 of 5", r.observed(subject), "another chat")
+
+			r.wait(time.Minute)
+			r.send("angry", userMessage, c.bad, c.bad, c.bad)
+			require.Equal(t, "5 of 7", r.observed(subject), "a new chat with the same ID")
+		})
+	}
+}
+
+func TestLateRatingsAreCapped(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.train(thumbUp)
+	r.send("c", userMessage, thumbDown, chatEnd)
+	for range 3 {
+		r.wait(day)
+		r.send("c", thumbDown)
+	}
+	require.Equal(t, "2 of 2", r.observed("negative_feedback"))
+}
+
+func TestCapOnCalls(t *testing.T) {
+	failed := callOf("search", "timeout")
+	for name, c := range map[string]struct {
+		send func(r *baselineRun)
+		want string
+	}{
+		"does not apply without a chat": {func(r *baselineRun) { r.send("", failed, failed, failed) }, "3 of 3"},
+		"is separate for each tool and KPI": {func(r *baselineRun) {
+			r.send("c", callOf("orders", "timeout"), callOf("orders", "timeout"), thumbDown, thumbDown, failed)
+		}, "1 of 1"},
+		"lasts while the chat is open": {func(r *baselineRun) {
+			for range 6 {
+				r.send("c", userMessage, failed)
+				r.wait(20 * time.Minute)
+			}
+		}, "2 of 2"},
+		"ends after the idle timeout if the bot reports only calls": {func(r *baselineRun) {
+			r.send("c", failed, failed, failed)
+			r.wait(Defaults().Session.IdleTimeout)
+			r.send("c", failed, failed, failed)
+		}, "4 of 4"},
+	} {
+		t.Run(name, func(t *testing.T) {
+			r := newBaselineRun(Defaults())
+			r.train(callOf("search", ""))
+			c.send(r)
+			require.Equal(t, c.want, r.observed("tool_errors search"))
+		})
+	}
+}
+
+func TestSegmentBaselinesObserveEngagedChatsOfNamedSegments(t *testing.T) {
+	cfg := Defaults()
+	cfg.MaxSegments = 1
+	r := newBaselineRun(cfg)
+	r.train(inSegment("gold"), botMessage, chatEnd)
+	r.send("contained", inSegment("gold"), botMessage, chatEnd)
+	r.send("abandoned", inSegment("gold"), chatEnd)
+	r.send("also abandoned", inSegment("gold"), chatEnd)
+	r.send("escalated", inSegment("gold"), event.Event{Kind: event.MessageOperator}, chatEnd)
+	r.send("unengaged", event.Event{Kind: event.ChatStarted, Segment: "gold"}, chatEnd)
+	r.send("over the limit", inSegment("silver"), chatEnd)
+	r.send("no segment", userMessage, chatEnd)
+	require.Equal(t, "2 of 4", r.observed("segment_outcome gold abandoned"))
+	require.Equal(t, "1 of 4", r.observed("segment_outcome gold escalated"))
+	require.Equal(t, "4 of 6", r.observed("abandonment"))
+	require.Equal(t, 2, r.set.profiles.items)
+}
+
+func TestBaselinesRetireWithTheirToolOrSegment(t *testing.T) {
+	for _, keep := range []bool{false, true} {
+		cfg := Defaults()
+		cfg.MaxTools, cfg.MaxSegments, cfg.Session.MaxJump = 1, 1, 2*metric.RetireAfter
+		r := newBaselineRun(cfg)
+		r.send("1", callOf("old", ""), callOf("excess", ""), inSegment("old"), chatEnd)
+		r.set = r.set.Reconfigure(cfg)
+		want := []string{"new", "new", "new", metric.Other}
+		if keep {
+			r.set.KeepRetiredSeries()
+			want = append(want, "old", "old", "old")
+		}
+		r.wait(metric.RetireAfter)
+		r.send("2", callOf("new", ""), inSegment("new"), chatEnd)
+		var items []string
+		for subject := range baselineValues(r.set, BaselineExpected) {
+			if words := strings.Fields(subject); len(words) > 1 {
+				items = append(items, words[1])
+			}
+		}
+		require.ElementsMatch(t, want, items)
+		require.Len(t, want, r.set.profiles.items)
+	}
+}
+
+func TestToolsDoNotDisplaceTheBaselinesOfBots(t *testing.T) {
+	cfg := Defaults()
+	cfg.MaxTools = 2 * maxItemProfiles
+	r := newBaselineRun(cfg)
+	for i := range maxItemProfiles + 1 {
+		r.send("", callOf(strconv.Itoa(i), ""))
+	}
+	require.Len(t, baselineValues(r.set, BaselineObserved), maxItemProfiles)
+	r.send("c", botMessage)
+	require.Contains(t, baselineValues(r.set, BaselineObserved), "fallback")
+}
+
+func TestBoundOnProfilesFitsTheDefaultSeriesLimit(t *testing.T) {
+	cfg := Defaults()
+	cfg.MaxBots = 2000
+	count := func() (profiles, pairs int) {
+		r := newBaselineRun(cfg)
+		for bot := range cfg.MaxBots {
+			r.send("", event.Event{Kind: event.Custom, Bot: strconv.Itoa(bot)})
+			for _, l := range r.set.profiles.learners {
+				r.set.profiles.admit(l, metric.Pair(r.set.pairs.Len()-1), "")
+			}
+		}
+		return len(r.set.profiles.subjects), r.set.pairs.Len()
+	}
+	profiles, pairs := count()
+	require.Less(t, profiles, maxBotProfiles, "for %d bots", pairs)
+	cfg.MaxSeries *= 2
+	profiles, _ = count()
+	require.Equal(t, maxBotProfiles, profiles)
+}
+
+func TestSnapshotOfProfilesIgnoresLaterObservations(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	for range 30 {
+		r.train(callOf("search", ""))
+	}
+	want := encodeSections(r.set.Sections())
+	snapshot := r.set.Sections()
+	r.train(callOf("search", "timeout"))
+	requireSameSections(t, want, encodeSections(snapshot))
+}
+
+func TestProfilesOfRemovedBaselinesAreSkipped(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.send("c", botMessage, thumbUp)
+	later := New(Defaults())
+	later.profiles.learners = slices.DeleteFunc(later.profiles.learners, func(l *learner) bool { return l.Baseline == FallbackBaseline })
+	require.NoError(t, later.Restore(encodeSections(r.set.Sections())))
+	require.Equal(t, map[string]float64{"negative_feedback": 0}, baselineValues(later, BaselineObserved))
+}
+
+func TestSeedingSkipsUnknownSubjectsAndHappensOnce(t *testing.T) {
+	r := newBaselineRun(Defaults())
+	r.set.StopBaselines()
+	r.send("", callOf("search", ""))
+	r.replayer = r.restarted(t)
+	r.set = r.set.Reconfigure(Defaults())
+	require.True(t, r.set.BaselinesStopped())
+	seed := func(bot, kpi, item string) BaselineSeed {
+		return BaselineSeed{&BaselineSubject{Bot: bot, Channel: "web", KPI: kpi, Item: item}, r.stored - int64(day), 100, 10}
+	}
+	r.set.SeedBaselines([]BaselineSeed{seed("b", "tool_errors", "search"), seed("b", "tool_errors", "retired"), seed("gone", "csat", "")})
+	r.set.StartBaselines()
+	r.set.SeedBaselines([]BaselineSeed{seed("b", "fallback", "")})
+	r.set = r.set.Reconfigure(Defaults())
+	r.send("", callOf("search", ""))
+	require.Empty(t, baselineValues(r.set, BaselineObservations))
+	r.set.ServeBaselines()
+	require.Equal(t, map[string]float64{"tool_errors search": 1}, baselineValues(r.set, BaselineObservations))
+}
+
+// Each partition learns from its own share of the chats. Once all partitions know the usual values, they observe the same
+// as a single Set, and expect about the same.
+func TestBaselinesOfPartitionsAddUp(t *testing.T) {
+	whole := New(Defaults())
+	parts := []*Set{New(Defaults()), New(Defaults())}
+	start := moment(0)
+	traffic := simulate.New(simulate.Config{Seed: 1, Start: start, ChatsPerHour: 40, Flat: true, Bots: []simulate.Bot{{Name: "shop"}}})
+	type sums struct{ whole, parts float64 }
+	sumsAfter := func(days time.Duration) map[[2]string]sums {
+		for at, e := range traffic.Until(start.Add(days * day)) {
+			one := *e
+			one.Channel = "web"
+			whole.Apply(at.UnixNano(), &one, nil)
+			own := crc32.ChecksumIEEE([]byte(e.Chat)) % 2
+			parts[own].Apply(at.UnixNano(), &one, nil)
+			parts[1-own].Apply(at.UnixNano(), nil, &event.Reject{Reason: event.Malformed}) // advances stream time
+		}
+		all := map[[2]string]sums{}
+		for _, d := range BaselineMetrics {
+			for kpi, v := range baselineValues(whole, d) {
+				all[[2]string{d.Name, kpi}] = sums{v, baselineValues(parts[0], d)[kpi] + baselineValues(parts[1], d)[kpi]}
+			}
+		}
+		return all
+	}
+	before, after := sumsAfter(4), sumsAfter(5)
+	for _, kpi := range []string{"csat", "fallback", "abandonment", "negative_feedback", "llm_errors"} {
+		for d, epsilon := range map[*metric.Def]float64{BaselineObservations: 0, BaselineObserved: 0, BaselineExpected: 0.2, BaselineVariance: 0.3} {
+			key := [2]string{d.Name, kpi}
+			require.InEpsilon(t, after[key].whole-before[key].whole, after[key].parts-before[key].parts, epsilon, key)
+		}
+	}
+}
