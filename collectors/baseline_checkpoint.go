@@ -21,7 +21,7 @@ func (p *profiles) section() codec.Section {
 		w.Uint(uint64(len(snapshot)))
 		for _, s := range snapshot {
 			w.String(s.learner.Name)
-			w.String(s.learner.Outcome)
+			w.String(s.learner.outcome)
 			w.Uint(uint64(s.pair))
 			w.String(s.item)
 			w.Int(s.start)
@@ -57,7 +57,7 @@ func (p *profiles) adopt(old *profiles) {
 	p.stopped = old.stopped
 	p.withheld = old.withheld
 	for _, s := range old.subjects {
-		s.learner = p.learner(s.learner.Name, s.learner.Outcome)
+		s.learner = p.learner(s.learner.Name, s.learner.outcome)
 		p.add(s)
 	}
 }

@@ -37,10 +37,11 @@ type profiles struct {
 // learner indexes the subjects of one measure.
 type learner struct {
 	*Baseline
-	*Measure
-	limit  *metric.LabelLimit // limits the items; nil if the baseline has none
-	byPair []*subject
-	byItem map[subjectKey]*subject
+	outcome    string
+	count, sum Tally              // the denominator and the numerator of the measure
+	limit      *metric.LabelLimit // limits the items; nil if the baseline has none
+	byPair     []*subject
+	byItem     map[subjectKey]*subject
 }
 
 type subjectKey struct {
@@ -62,14 +63,15 @@ func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State
 	for _, m := range modules {
 		for _, b := range m.Baselines {
 			for i := range b.Measures {
-				p.addLearner(&learner{Baseline: b, Measure: &b.Measures[i]}, m.itemLimit)
+				p.addLearner(b, &b.Measures[i], m.itemLimit)
 			}
 		}
 	}
 	return p
 }
 
-func (p *profiles) addLearner(l *learner, limit *metric.LabelLimit) {
+func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit) {
+	l := &learner{Baseline: b, outcome: m.Outcome, count: *m.KPI.PerChat.Denominator, sum: *m.KPI.PerChat.Numerator}
 	p.learners = append(p.learners, l)
 	for _, kind := range l.kinds {
 		p.byKind[kind] = append(p.byKind[kind], l)
@@ -87,7 +89,7 @@ func (p *profiles) addLearner(l *learner, limit *metric.LabelLimit) {
 // learner returns the learner with the given values of the labels kpi and outcome, or nil if there is none.
 func (p *profiles) learner(kpi, outcome string) *learner {
 	for _, l := range p.learners {
-		if l.Name == kpi && l.Outcome == outcome {
+		if l.Name == kpi && l.outcome == outcome {
 			return l
 		}
 	}
@@ -110,19 +112,19 @@ func (p *profiles) count(f *session.Fact) {
 }
 
 func (p *profiles) observeChat(l *learner, chat *session.Chat, clock int64) {
-	count := l.KPI.PerChat.Denominator.OfEnd(chat)
+	count := l.count.OfEnd(chat)
 	if count == 0 {
 		return
 	}
 	if s := p.admit(l, chat.Pair, chat.Segment); s != nil {
-		sum := l.KPI.PerChat.Numerator.OfEnd(chat)
+		sum := l.sum.OfEnd(chat)
 		s.edit().Observe(clock, uint32(count), uint32(sum))
 	}
 }
 
 func (p *profiles) observeEvent(l *learner, f *session.Fact) {
-	count := l.KPI.PerChat.Denominator.OfEvent(f)
-	sum := l.KPI.PerChat.Numerator.OfEvent(f)
+	count := l.count.OfEvent(f)
+	sum := l.sum.OfEvent(f)
 	if count == 0 && sum == 0 {
 		return
 	}
@@ -130,7 +132,7 @@ func (p *profiles) observeEvent(l *learner, f *session.Fact) {
 	if s == nil {
 		return
 	}
-	if l.capped && p.sessions.Failures(f, s.item) >= MaxFailuresPerChat {
+	if l.capped && p.sessions.ReachedMaxFailures(f, s.item) {
 		return
 	}
 	if l.capped && sum > 0 {

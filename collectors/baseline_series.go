@@ -43,7 +43,7 @@ func (f *baselineFamily) Labels(dst []string, i int) []string {
 	} else {
 		segment = s.item
 	}
-	return append(dst, bot, channel, s.learner.Name, tool, segment, s.learner.Outcome)
+	return append(dst, bot, channel, s.learner.Name, tool, segment, s.learner.outcome)
 }
 
 func (f *baselineFamily) Read(dst []float64, _ int64) []float64 {

@@ -29,7 +29,7 @@ type Measure struct {
 }
 
 // MaxFailuresPerChat is the number of failures, such as fallbacks, after which a baseline ignores the rest of a chat.
-const MaxFailuresPerChat = 2
+const MaxFailuresPerChat = session.MaxFailures
 
 // Metrics that compare KPIs with their usual values. They belong to no module.
 var (

@@ -10,6 +10,9 @@ import (
 // not write it, and they ignore it when they read a checkpoint.
 const FailuresSection = "session.failures"
 
+// MaxFailures is the limit that [State.ReachedMaxFailures] checks.
+const MaxFailures = 2
+
 // maxFailureRecords limits each table of failures. At the limit, the oldest record is forgotten.
 const maxFailureRecords = 1 << 17
 
@@ -25,21 +28,29 @@ type failures struct {
 // failureCount is a number of failures. It is valid only while its chat has the same serial number.
 type failureCount struct{ serial, n uint64 }
 
-// Failures returns how often AddFailure was called for the chat and the event kind of the latest Fact. The item, such as
-// a tool, subdivides the counts and may be empty.
-func (t *State) Failures(f *Fact, item string) uint64 {
-	if f.Chat == "" || t.failures.chats.Len() == 0 {
-		return 0
+// ReachedMaxFailures reports whether AddFailure was called MaxFailures times for the chat and the event kind of the latest
+// Fact. The item, such as a tool, subdivides the counts and may be empty.
+func (t *State) ReachedMaxFailures(f *Fact, item string) bool {
+	if f.Chat == "" {
+		return false
+	}
+	if i := t.openChatOf(f); i != 0 && t.chats.At(i).fewFailures {
+		return false
 	}
 	serial, _, ok := t.failures.chats.Get(t.keyOf(f))
 	if !ok {
-		return 0
+		return false
 	}
-	count, at, ok := t.failures.counts.Get(t.hash.failure(t.keyOf(f), f.Kind, item))
-	if !ok || count.serial != serial || at <= t.failureCutoff(f) {
-		return 0
+	count, at, _ := t.failures.counts.Get(t.hash.failure(t.keyOf(f), f.Kind, item))
+	return count.serial == serial && count.n >= MaxFailures && at > t.failureCutoff(f)
+}
+
+// openChatOf returns the index of the event's chat, or 0 if that chat is not open. Unlike Fact.chat, it also works for calls.
+func (t *State) openChatOf(f *Fact) uint32 {
+	if f.Kind.Has(event.Standalone) {
+		return t.chats.Get(t.keyOf(f))
 	}
-	return count.n
+	return f.chat
 }
 
 // AddFailure counts the event of the latest Fact as a failure of its chat, if it has a chat.
@@ -57,6 +68,9 @@ func (t *State) AddFailure(f *Fact, item string) {
 		*count = failureCount{serial: *serial}
 	}
 	count.n++
+	if i := t.openChatOf(f); i != 0 && count.n >= MaxFailures {
+		t.chats.Edit(i).fewFailures = false
+	}
 	if t.failures.chats.Len() > maxFailureRecords {
 		t.failures.chats.DropOldest()
 	}
@@ -68,7 +82,7 @@ func (t *State) AddFailure(f *Fact, item string) {
 // failureCutoff returns the time at or before which a count has expired. If a bot reports only calls, no
 // event ever starts another chat with the same ID, so the idle timeout stands in for the end of the chat.
 func (t *State) failureCutoff(f *Fact) int64 {
-	if f.Kind.Has(event.Standalone) && t.chats.Get(t.keyOf(f)) == 0 {
+	if f.Kind.Has(event.Standalone) && t.openChatOf(f) == 0 {
 		return t.clock - int64(t.chats.timeouts[t.chats.classOf(f.Channel)])
 	}
 	return t.clock - t.ratings.window
