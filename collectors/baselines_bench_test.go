@@ -2,7 +2,6 @@ package collectors
 
 import (
 	"runtime"
-	"slices"
 	"strconv"
 	"testing"
 	"time"
@@ -25,50 +24,6 @@ func TestBaselinesAddAtMostATenthToTheSeries(t *testing.T) {
 	}
 	require.Positive(t, baselineSeries(set))
 	require.LessOrEqual(t, baselineSeries(set)/float64(set.Samples()), 0.1)
-}
-
-// BenchmarkBaselineOverhead counts ten days of simulated traffic with and without baselines. The two Sets take turns, and
-// the results are medians over the batches, so that other work on the machine does not distort them.
-func BenchmarkBaselineOverhead(b *testing.B) {
-	const with, without = 0, 1
-	for b.Loop() {
-		sets := [2]*Set{New(Defaults()), New(Defaults())}
-		sets[without].StopBaselines()
-		traffic := simulate.New(simulate.Config{Seed: 1, Start: moment(0), ChatsPerHour: 200})
-		decoder := event.NewDecoder(event.Config{})
-		events := make([]event.Event, 500)
-		stored := make([]int64, len(events))
-		messages := make([][]byte, len(events))
-		var ofCounting, ofApplying []float64
-		for batch := 0; stored[0] < moment(0).Add(10*day).UnixNano(); batch++ {
-			for i := range events {
-				at, e := traffic.Next()
-				stored[i], messages[i] = at.UnixNano(), e.AppendJSON(messages[i][:0], "")
-			}
-			var decoding, applying [2]float64
-			for _, k := range []int{batch % 2, 1 - batch%2} {
-				start := time.Now()
-				for i := range events {
-					if err := decoder.Decode(nil, messages[i], &events[i]); err != nil {
-						b.Fatal(err)
-					}
-				}
-				decoding[k] = time.Since(start).Seconds()
-				for i := range events {
-					sets[k].Apply(stored[i], &events[i], nil)
-				}
-				applying[k] = time.Since(start).Seconds() - decoding[k]
-			}
-			added := applying[with] - applying[without]
-			ofCounting = append(ofCounting, added/(decoding[without]+applying[without]))
-			ofApplying = append(ofApplying, added/applying[without])
-		}
-		slices.Sort(ofCounting)
-		slices.Sort(ofApplying)
-		b.ReportMetric(100*ofCounting[len(ofCounting)/2], "%decode+apply")
-		b.ReportMetric(100*ofApplying[len(ofApplying)/2], "%apply")
-		b.ReportMetric(100*baselineSeries(sets[with])/float64(sets[with].Samples()), "%series")
-	}
 }
 
 // BenchmarkBaselineSnapshot reports the size of full profiles, and how long their snapshot blocks the Set.

@@ -6,6 +6,7 @@ import (
 	"log/slog"
 	"slices"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
@@ -72,7 +73,9 @@ func TestUnreadableHistoryDoesNotStopTheBaselines(t *testing.T) {
 				if listErr != nil {
 					return nil, listErr
 				}
-				return []history.File{history.InMemory(store.days[0].Label, []byte("damaged"))}, nil
+				first := store.days[0].From
+				earlier := history.Label{Range: history.Range{From: first - int64(time.Hour), To: first}}
+				return []history.File{history.InMemory(earlier, []byte("damaged"))}, nil
 			}
 			r := runWith(t, testConfig(), newBroker(all), store, func(e *Engine) { e.SeedBaselines(t.Context(), list) })
 			r.waitFor("the baselines are served", r.servesBaselines)

@@ -111,7 +111,7 @@ func TestPartitionsAddUp(t *testing.T) {
 		return sum == float64(events) && whole.Value(self.AppliedSequence.Name) == sum && replica.Value(self.AppliedSequence.Name) == parts[0].Value(self.AppliedSequence.Name)
 	}, whole.String)
 	// These metrics depend on when events were stored or scraped, so they differ between exporters.
-	timeDependent := regexp.MustCompile("^[^b]|bot_exporter_|oldest_wait|event_delay|last_event")
+	timeDependent := regexp.MustCompile("^[^b]|bot_exporter_|bot_baseline_|oldest_wait|event_delay|last_event")
 	// numbers sums the scrape responses of the given exporters.
 	numbers := func(list ...*exporterProcess) map[string]float64 {
 		m := map[string]float64{}

@@ -19,6 +19,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -300,6 +301,7 @@ func TestScrapeSettingsAreConsistent(t *testing.T) {
 		"always_scrape_classic_histograms": job["always_scrape_classic_histograms"]})
 	settings := func(interval, honor, samples, size any) string { return fmt.Sprint(interval, honor, samples, size) }
 	want := settings("1m", true, 600000, "100MB")
+	assert.Less(t, collectors.Defaults().MaxSeries+collectors.MaxBaselineSeries, job["sample_limit"])
 	assert.Equal(t, want, settings(now.Global.Scrape, job["honor_labels"], job["sample_limit"], job["body_size_limit"]))
 	assert.Equal(t, want, settings(victoria.Global.Scrape, victoria.Jobs[0]["honor_labels"], victoria.Jobs[0]["sample_limit"], victoria.Jobs[0]["max_scrape_size"]))
 	assert.Equal(t, want, settings(endpoint["interval"], endpoint["honorLabels"], monitor["sampleLimit"], monitor["bodySizeLimit"]))

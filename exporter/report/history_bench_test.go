@@ -11,6 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
@@ -76,9 +77,28 @@ func BenchmarkHistoryReport(b *testing.B) {
 
 // BenchmarkRecording decodes and counts the same days with and without a history, in turns.
 func BenchmarkRecording(b *testing.B) {
-	cfg, sim := collectors.Defaults(), benchSimulator()
-	plain, followed := collectors.New(cfg), collectors.New(cfg)
+	plain, followed := collectors.New(collectors.Defaults()), collectors.New(collectors.Defaults())
 	recorder := history.NewRecorder(followed, time.UTC)
+	reportAddedCPU(b, plain, followed, func() {
+		for _, f := range recorder.Finished() {
+			_, _ = f.Read()
+			recorder.Stored(f.Label)
+		}
+	})
+}
+
+// BenchmarkBaselines reports how much the baselines add to the series, and to the CPU time for decoding and counting.
+func BenchmarkBaselines(b *testing.B) {
+	plain, learning := collectors.New(collectors.Defaults()), collectors.New(collectors.Defaults())
+	plain.StopBaselines()
+	reportAddedCPU(b, plain, learning, func() {})
+	b.ReportMetric(100*(float64(metric.Samples(learning.Families()))/float64(plain.Samples())-1), "%series-added")
+}
+
+// reportAddedCPU lets two Sets take turns at counting the same events, one day for each iteration.
+func reportAddedCPU(b *testing.B, plain, other *collectors.Set, afterBatch func()) {
+	b.Helper()
+	sim := benchSimulator()
 	events := config.Defaults().Events
 	decoder := event.NewDecoder(events)
 	var spent [2]time.Duration
@@ -93,17 +113,14 @@ func BenchmarkRecording(b *testing.B) {
 			}
 			for turn := range 2 {
 				which := (turn + hour) % 2
-				set, start := []*collectors.Set{plain, followed}[which], cpuTime(b)
+				set, start := []*collectors.Set{plain, other}[which], cpuTime(b)
 				var e event.Event
 				for i, message := range messages {
 					if decoder.Decode(nil, message, &e) == nil {
 						set.Apply(times[i], &e, nil)
 					}
 				}
-				for _, f := range recorder.Finished() {
-					_, _ = f.Read()
-					recorder.Stored(f.Label)
-				}
+				afterBatch()
 				spent[which] += cpuTime(b) - start
 			}
 		}

@@ -2,13 +2,17 @@ package main
 
 import (
 	"os/exec"
+	"regexp"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -38,5 +42,26 @@ func TestBaselinesAreSeededOnceAfterEachUpgrade(t *testing.T) {
 				require.NotContains(t, d.Err.String(), "seeded the baselines")
 			}
 		})
+	}
+}
+
+func TestReplayAndBackfillWriteTheSameBaselines(t *testing.T) {
+	start := time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC)
+	var lines []byte
+	for i := range 104 {
+		e := event.New(event.CSATSubmitted, "/shop", strconv.Itoa(i), start.AddDate(0, 0, i/100))
+		e.Bot, e.Channel, e.Chat, e.Score = "shop", "web", e.ID, 3
+		lines = append(e.AppendJSON(lines, ""), '\n')
+	}
+	events := writeTempFile(t, "events.ndjson", string(lines))
+	_, replayed, _ := runCommand(t, "", "replay", events)
+	require.Equal(t, 4.0, metricValue(replayed, collectors.BaselineObservations.Name, `kpi="csat"`))
+	require.Equal(t, 12.0, metricValue(replayed, collectors.BaselineObserved.Name, `kpi="csat"`))
+	code, backfilled, stderr := runCommand(t, "", "backfill", "--events="+events, "--step=1h", "--output=-")
+	require.Zero(t, code, stderr)
+	for _, d := range collectors.BaselineMetrics {
+		samples := regexp.MustCompile(`(?m)^(`+d.Name+`\{.*kpi="csat".*\} \S+) \S+$`).FindAllStringSubmatch(backfilled, -1)
+		require.NotEmpty(t, samples, d.Name)
+		require.Equal(t, metricValue(replayed, d.Name, `kpi="csat"`), metricValue(samples[len(samples)-1][1], d.Name), d.Name)
 	}
 }
