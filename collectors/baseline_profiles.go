@@ -163,6 +163,11 @@ func (p *profiles) admit(l *learner, pair metric.Pair, item string) *subject {
 	return s
 }
 
+// BaselinesFull reports whether a bound on the profiles has been reached, so that some new subjects get no baseline.
+func (s *Set) BaselinesFull() bool {
+	return slices.ContainsFunc(s.profiles.learners, s.profiles.isFull)
+}
+
 // isFull reports whether the bound that applies to the learner's profiles has been reached.
 func (p *profiles) isFull(l *learner) bool {
 	if l.limit != nil {

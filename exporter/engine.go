@@ -51,6 +51,7 @@ type Engine struct {
 	rejects         rejectHistory
 	mistakes        *mistakes.Detector
 	traceSummaries  tracesummary.Board
+	baselinesFull   bool // whether the engine has warned about the bound on baselines
 	// gate is the number of messages that must have been applied before KPIs are served. It is
 	// normally the number that the last scrape included, so that no counter appears to decrease
 	// after a restart.
@@ -165,6 +166,7 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 		}
 	}
 	e.recordProgress(b.Batch)
+	e.warnIfBaselinesFull()
 	e.checkpointer.applied(e.position.Seq)
 	e.metrics.batchDuration.Observe(time.Since(start).Seconds())
 }

@@ -47,6 +47,16 @@ func (e *Engine) SeedBaselines(ctx context.Context, listStored func() ([]history
 	e.log.Info("seeded the baselines from the report history", "files", files, "took", time.Since(start).Round(time.Millisecond))
 }
 
+// warnIfBaselinesFull logs at most one warning in each process. The caller must hold e.mu.
+func (e *Engine) warnIfBaselinesFull() {
+	if e.baselinesFull || !e.set.BaselinesFull() {
+		return
+	}
+	e.baselinesFull = true
+	e.log.Warn("reached the maximum number of baselines; alerts cannot learn the usual values of further tools, segments or bots",
+		"see", "deploy/docs/reference/metrics.md#series-limit")
+}
+
 // hasBaselines reports whether a checkpoint that is being written includes the baselines.
 func (cp *Checkpoint) hasBaselines() bool {
 	return slices.ContainsFunc(cp.Sections, func(s codec.Section) bool { return s.Name == collectors.BaselinesSection })
