@@ -7,6 +7,7 @@ import (
 	"errors"
 	"io"
 	"slices"
+	"sort"
 	"testing"
 	"time"
 
@@ -71,7 +72,12 @@ func Samples(response []byte, target ...string) (list []promql.Sample) {
 // At runs an instant query. A scalar result is returned as a single sample without labels.
 func (h History) At(t testing.TB, expr string, at time.Time) promql.Vector {
 	t.Helper()
-	q, err := engine.NewInstantQuery(t.Context(), h, nil, expr, at)
+	return instantQuery(t, h, expr, at)
+}
+
+func instantQuery(t testing.TB, series storage.Queryable, expr string, at time.Time) promql.Vector {
+	t.Helper()
+	q, err := engine.NewInstantQuery(t.Context(), series, nil, expr, at)
 	require.NoError(t, err, expr)
 	result := q.Exec(t.Context())
 	if s, err := result.Scalar(); err == nil {
@@ -102,18 +108,25 @@ func (h History) Over(t testing.TB, expr string, from, until time.Time, step tim
 }
 
 // Querier implements [storage.Queryable].
-func (h History) Querier(_, _ int64) (storage.Querier, error) {
+func (h History) Querier(from, until int64) (storage.Querier, error) {
 	return &storage.MockQuerier{SelectMockFunction: func(_ bool, _ *storage.SelectHints, matchers ...*labels.Matcher) storage.SeriesSet {
-		matchers = slices.Clone(matchers)
-		slices.Reverse(matchers) // check the metric name first, because it rules out most series
-		found := &seriesSet{index: -1}
-		for _, s := range h {
-			if !slices.ContainsFunc(matchers, func(m *labels.Matcher) bool { return !m.Matches(s.Metric.Get(m.Name)) }) {
-				found.series = append(found.series, s)
-			}
-		}
-		return found
+		return &seriesSet{series: h.matching(matchers, from, until), index: -1}
 	}}, nil
+}
+
+// matching returns the selected series with their samples in a period, which includes both ends.
+func (h History) matching(selector labels.Selector, from, until int64) (found History) {
+	selector = slices.Clone(selector)
+	slices.Reverse(selector) // check the metric name first, because it rules out most series
+	for _, s := range h {
+		if selector.Matches(s.Metric) {
+			start := sort.Search(len(s.Floats), func(i int) bool { return s.Floats[i].T >= from })
+			end := sort.Search(len(s.Floats), func(i int) bool { return s.Floats[i].T > until })
+			s.Floats = s.Floats[start:max(start, end)]
+			found = append(found, s)
+		}
+	}
+	return found
 }
 
 type seriesSet struct {
