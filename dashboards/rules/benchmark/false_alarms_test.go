@@ -5,82 +5,149 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 const threeMonths = 91 * day
 
-// healthyBots says how many bots of each traffic level are simulated with which sources. Fewer bots have
-// segments, because their alert takes three times as long to evaluate as all others together.
-var healthyBots = []struct {
-	count   int
-	sources []source
-}{{8, botSources}, {2, segments()}}
+type healthyBot struct {
+	*bot
+	sources     []source
+	description string
+}
 
-func TestHealthyBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
+// The fixed thresholds are targets that a random bot can miss, so only the learned rules have a goal.
+func TestRandomBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
+	const count = 20
+	newHealthyBot := func(number int) healthyBot { return newRandomBot(number, count) }
+	countFalseAlarms(t, count, newHealthyBot, func(learned, _ float64) {
+		publish(t, fmt.Sprintf("%.1f false alarms per bot in three months", learned))
+		assert.LessOrEqual(t, learned, 1.0, "false alarms of the learned rules per bot")
+	})
+}
+
+// These bots meet all targets, so every rule counts.
+func TestTypicalBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
+	newHealthyBot := func(number int) healthyBot {
+		b := newBot(0, trafficLevels[number], threeMonths)
+		b.shares = func(s source, minute int, deviation float64) []float64 {
+			return s.sharesWith(dailyFactor(deviation) * rateCurve(minute))
+		}
+		return healthyBot{b, slices.Concat(botSources, segments), fmt.Sprint(b.chatsPerDay, " chats a day")}
+	}
+	countFalseAlarms(t, len(trafficLevels), newHealthyBot, func(learned, other float64) {
+		assert.LessOrEqual(t, learned+other, 1.0, "false alarms per bot")
+	})
+}
+
+// countFalseAlarms runs a subtest for each bot. If all of them have run, it passes the averages per bot to check.
+func countFalseAlarms(t *testing.T, count int, newHealthyBot func(number int) healthyBot, check func(learned, other float64)) {
 	if !fullRun {
 		t.Skip("takes minutes: run by make check-alerts")
 	}
-	alerts := defaultRules(t)
-	totals := make([]string, len(trafficLevels))
-	t.Cleanup(func() { publish(t, "| False alarms per bot in three months | "+strings.Join(totals, " | ")+" |\n") })
-	for i, level := range trafficLevels {
-		t.Run(fmt.Sprint(level), func(t *testing.T) {
+	loaded := loadRules(t, strings.Join(namesOfAlertsOnBots(t), "|"), "")
+	rows := make([]string, count)
+	var mu sync.Mutex
+	var allLearned, allOther alarms
+	t.Cleanup(func() {
+		fmt.Printf("\n| Bot | Learned rules | Other rules |\n| --- | --- | --- |\n%s", strings.Join(rows, ""))
+		fmt.Printf("| All bots | %s | %s |\n\n", allLearned, allOther)
+		if !slices.Contains(rows, "") {
+			check(float64(len(allLearned))/float64(count), float64(len(allOther))/float64(count))
+		}
+	})
+	for number := range count {
+		t.Run(fmt.Sprintf("%02d", number), func(t *testing.T) {
 			t.Parallel()
-			total := 0.0
-			for _, bots := range healthyBots {
-				for seed := range bots.count {
-					for _, alarm := range falseAlarms(t, newBot(seed, level, threeMonths), bots.sources, alerts) {
-						t.Logf("bot %d, day %d, %s: %s fired for %d minutes", seed, alarm.from/day+1,
-							timeOf(alarm.from).Format("Mon 15:04"), alarm.rule, alarm.until-alarm.from)
-						total += 1 / float64(bots.count)
-					}
-				}
-			}
-			totals[i] = fmt.Sprintf("%.1f", total)
-			assert.LessOrEqual(t, total, 1.0, "false alarms per bot")
+			b := newHealthyBot(number)
+			learned, other := b.falseAlarms(t, loaded)
+			mu.Lock()
+			defer mu.Unlock()
+			rows[number] = fmt.Sprintf("| %02d: %s | %s | %s |\n", number, b.description, learned, other)
+			allLearned = append(allLearned, learned...)
+			allOther = append(allOther, other...)
 		})
 	}
 }
 
-// falseAlarms returns the notifications of a healthy bot, whose Prometheus is down for 20 minutes at a
-// random time in every week.
-func falseAlarms(t *testing.T, b *bot, sources []source, alerts map[string][]rule) (alarms []episode) {
-	b.officeHours = true
-	for week := 0; week < b.minutes; week += 7 * day {
-		start := week + b.random.IntN(7*day)
-		for minute := range 20 {
-			b.down[start+minute] = true
+// falseAlarms watches the bot from its first day. Its Prometheus is down for 20 minutes at a random time in
+// every week. The learned rules get their own Alertmanager, so that no missed target inhibits them.
+func (b healthyBot) falseAlarms(t *testing.T, loaded *promtest.Rules) (learned, other alarms) {
+	m := monitoring{rules: loaded, scrapeInterval: 2, evaluationInterval: 4}
+	for start := 0; start < b.minutes; start += week {
+		m.prometheusDown = append(m.prometheusDown, lasting(start+b.random.IntN(week), 20))
+	}
+	history := m.scrape(t, b.simulate(b.sources))
+	var learnedAlerts, otherAlerts []promtest.Alert
+	for _, a := range m.evaluate(t, history, period{0, b.minutes}).Alerts() {
+		if a.Labels.Get("baseline") == "learned" {
+			learnedAlerts = append(learnedAlerts, a)
+		} else {
+			otherAlerts = append(otherAlerts, a)
 		}
 	}
-	p := prometheus{history: b.history(t, sources), until: b.minutes - 1, down: b.down}
-	for _, name := range slices.Sorted(maps.Keys(alerts)) {
-		if slices.ContainsFunc(alerts[name], rule.isPerBot) {
-			alarms = append(alarms, p.notifications(t, alerts[name])...)
+	return b.notified(t, learnedAlerts), b.notified(t, otherAlerts)
+}
+
+func (b healthyBot) notified(t *testing.T, alerts []promtest.Alert) (list alarms) {
+	for _, n := range notify(t, alerts, period{0, b.minutes}) {
+		n.log(t, fmt.Sprint(b.chatsPerDay, " chats a day"))
+		if n.reason == fired {
+			list = append(list, n.alert.Name)
 		}
 	}
-	return alarms
+	return list
+}
+
+// alarms holds the alert name for each notification that an alert has fired.
+type alarms []string
+
+func (a alarms) String() string {
+	counts := map[string]int{}
+	for _, name := range a {
+		counts[name]++
+	}
+	var parts []string
+	for _, name := range slices.Sorted(maps.Keys(counts)) {
+		parts = append(parts, fmt.Sprint(counts[name], " ", name))
+	}
+	return strings.Join(parts, ", ")
+}
+
+// alertsOnBots returns the default alerting rules that fire separately for each bot.
+func alertsOnBots(t *testing.T) []*rules.Alert {
+	_, alerts, err := rules.Rules(rules.Defaults())
+	require.NoError(t, err)
+	return slices.DeleteFunc(alerts, func(a *rules.Alert) bool { return !slices.Contains(a.Expr.Labels(), "bot") })
+}
+
+func namesOfAlertsOnBots(t *testing.T) (names []string) {
+	for _, a := range alertsOnBots(t) {
+		names = append(names, a.Name)
+	}
+	slices.Sort(names)
+	return slices.Compact(names)
 }
 
 // An alert whose metrics are missing raises no false alarms and reads no samples, so it would pass
 // without being measured.
 func TestBotsHaveTheMetricsOfAllAlerts(t *testing.T) {
-	history := newBot(0, 100, 1).history(t, slices.Concat(botSources, segments()))
-	var names []string
-	for _, s := range history {
+	m := monitoring{rules: loadRules(t, "Bot", ""), scrapeInterval: 1}
+	names := []string{"ALERTS"}
+	for _, s := range m.scrape(t, newBot(0, 100, 1).simulate(slices.Concat(botSources, segments))) {
 		name := s.Metric.Get("__name__")
-		names = append(names, name, strings.TrimSuffix(name, "_count"))
+		names = append(names, name, strings.TrimSuffix(name, "_count"), strings.TrimSuffix(name, "_bucket"))
 	}
-	for _, alert := range defaultRules(t) {
-		for _, r := range alert {
-			if !r.isPerBot() || r.Incident {
-				continue
-			}
-			for _, def := range r.Expr.Defs() {
-				assert.True(t, slices.Contains(names, def.Name), "%s reads %s, so add that metric to a source", r, def.Name)
-			}
+	for _, a := range alertsOnBots(t) {
+		for _, def := range a.Expr.Defs() {
+			assert.True(t, slices.Contains(names, def.Name), "%s reads %s, so add that metric to a source", a.Name, def.Name)
 		}
 	}
 }

@@ -1,30 +1,24 @@
-// Package benchmark measures the default alerts on simulated bots: how soon they detect incidents,
-// how many false alarms they raise, and how many samples they read. It evaluates the real queries with
-// Prometheus's engine. Run make check-alerts to print the full results as Markdown tables.
 package benchmark
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
-	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 const (
 	incidentStart  = 15*day + 9*hour // a Tuesday
 	incidentLength = 4 * day
-	never          = incidentLength + 1 // the delay if an incident is not detected
-	seeds          = 21                 // odd, so that the median is the result of a run
+	seeds          = 21 // odd, so that the median is the result of a run
 )
 
 var (
-	fullRun       = os.Getenv("CHECK_ALERTS") != ""
 	trafficLevels = []int{100, 1_000, 4_000, 100_000} // chats a day
 	quickRun      = []string{"Handovers 11% → 40% at 1000", "CSAT 4.2 → 3.0 at 1000"}
 )
@@ -50,7 +44,7 @@ var incidents = []incident{
 	{"Negative feedback 20% → 50%", "BotNegativeFeedbackHigh", feedback, rate(0.5)},
 	// The rules judge each segment on its own, so the healthy segments are left out and the levels
 	// are the chats of the failing segment.
-	{"Segment not contained 18% → 85%", "BotSegmentUnhealthy", segment(1, 1), []float64{0.33, 0.52, 0.15}},
+	{"Segment not contained 18% → 85%", "BotSegmentUnhealthy", segment("1", 1), []float64{0.33, 0.52, 0.15}},
 }
 
 // knownMisses lists the traffic levels at which an alert misses its goal. Thresholds that meet it
@@ -64,6 +58,21 @@ var knownMisses = map[string][]int{
 	"Segment not contained 18% → 85%": {100, 1_000},
 }
 
+// earlierDelays holds the delays that 0.6.0 published for each traffic level.
+var earlierDelays = map[string][]int{
+	"Handovers 11% → 40%":             {492, 51, 27, 9},
+	"Handovers 11% → 22%":             {never, 252, 156, 20},
+	"CSAT 4.2 → 3.0":                  {1416, 120, 32, 11},
+	"CSAT 4.2 → 3.7":                  {never, 642, 294, 27},
+	"LLM errors 1% → 97%":             {50, 8, 5, 3},
+	"LLM errors 1% → 20%":             {222, 43, 15, 8},
+	"Tool errors 3% → 30%":            {528, 74, 22, 5},
+	"Fallbacks 6% → 20%":              {372, 71, 20, 10},
+	"Abandonment 8% → 25%":            {1224, 150, 46, 11},
+	"Negative feedback 20% → 50%":     {4500, 366, 144, 18},
+	"Segment not contained 18% → 85%": {462, 82, 24, 10},
+}
+
 // A measurement summarizes the runs of an incident at one traffic level.
 type measurement struct {
 	level        int
@@ -75,34 +84,53 @@ func (m *measurement) goal() int { return 3*m.limit + 15 }
 
 func TestIncidentsAreDetectedNearTheStatisticalLimit(t *testing.T) {
 	testutil.Slow(t)
-	alerts := defaultRules(t)
 	table := map[string][]*measurement{}
-	t.Cleanup(func() { publish(t, formatDelays(table)) })
+	t.Cleanup(func() { checkDelays(t, table) })
 	for _, in := range incidents {
-		for _, level := range trafficLevels {
+		for i, level := range trafficLevels {
 			name := fmt.Sprintf("%s at %d", in.name, level)
 			if !fullRun && !slices.Contains(quickRun, name) {
 				continue
 			}
-			m := &measurement{level: level}
-			table[in.name] = append(table[in.name], m)
 			t.Run(name, func(t *testing.T) {
+				m := &measurement{level: level}
+				table[in.name] = append(table[in.name], m)
 				t.Parallel()
-				require.NotEmpty(t, alerts[in.alert], "rules of %s", in.alert)
-				m.measure(t, in, alerts[in.alert])
-				t.Logf("the alert resolved too early in %d of %d runs", m.interrupted, seeds)
+				m.measure(t, in)
+				earlier := earlierDelays[in.name][i]
+				result := fmt.Sprintf("the delay is %s, with a goal of %s", formatDelay(m.delay), formatDelay(m.goal()))
+				t.Logf("%s, and the alert resolved too early in %d of %d runs", result, m.interrupted, seeds)
 				assert.Less(t, m.interrupted, seeds/2, "runs in which the alert resolved too early")
-				if slices.Contains(knownMisses[in.name], level) {
-					assert.Greater(t, m.delay, m.goal(), "the alert meets its goal, so remove it from knownMisses")
-					return
+				checkGoal(t, m.delay <= m.goal(), slices.Contains(knownMisses[in.name], level), result)
+				if seedShift == 0 {
+					assert.LessOrEqual(t, m.delay, earlier*3/2, "median delay in minutes, which was %d in 0.6.0", earlier)
 				}
-				assert.LessOrEqual(t, m.delay, m.goal(), "median delay in minutes, with a limit of %d", m.limit)
 			})
 		}
 	}
 }
 
-func (m *measurement) measure(t *testing.T, in incident, alert []rule) {
+// checkDelays checks the whole table, if all of it was measured.
+func checkDelays(t *testing.T, table map[string][]*measurement) {
+	var measured, met int
+	for _, row := range table {
+		for _, m := range row {
+			measured++
+			if m.delay <= m.goal() {
+				met++
+			}
+		}
+	}
+	if measured < len(incidents)*len(trafficLevels) {
+		return
+	}
+	publish(t, formatDelays(table))
+	fmt.Printf("%d of %d delays meet their goals.\n\n", met, measured)
+	assert.GreaterOrEqual(t, met, 38, "delays that meet their goals")
+}
+
+func (m *measurement) measure(t *testing.T, in incident) {
+	server := monitoring{rules: loadRules(t, in.alert, ""), scrapeInterval: 1}
 	test := newCUSUM(in.source.shares, in.shares, 365*float64(m.level)*in.source.perChat)
 	var delays, limits []int
 	for seed := range seeds {
@@ -111,19 +139,22 @@ func (m *measurement) measure(t *testing.T, in incident, alert []rule) {
 		counts := b.events(in.source)
 		limits = append(limits, test.delay(b.random, counts))
 
-		// Evaluate the first day, and the following days only until the alert has fired.
-		p := prometheus{history: b.scrape(t, in.source, counts), from: incidentStart, until: incidentStart}
-		var notified []episode
-		for len(notified) == 0 && p.until < incidentStart+incidentLength {
-			p.until += day
-			notified = p.notifications(t, alert)
+		a := newActivity(b.minutes)
+		in.source.count(a, counts)
+		history := server.scrape(t, a)
+
+		// To save time, evaluate the later days only if the alert does not fire on the first day.
+		alerts := server.evaluate(t, history, lasting(incidentStart, day+1)).Alerts()
+		if len(alerts) == 0 {
+			alerts = server.evaluate(t, history, lasting(incidentStart, incidentLength+1)).Alerts()
 		}
-		if len(notified) == 0 {
+		if len(alerts) == 0 {
 			delays = append(delays, never)
 			continue
 		}
-		delays = append(delays, notified[0].from-incidentStart)
-		if notified[0].until <= incidentStart+day {
+		firing := firstFiring(alerts)
+		delays = append(delays, firing.from-incidentStart)
+		if firing.until <= incidentStart+day {
 			m.interrupted++
 		}
 	}
@@ -131,7 +162,16 @@ func (m *measurement) measure(t *testing.T, in incident, alert []rule) {
 	m.limit = median(limits)
 }
 
-func median(values []int) int { return slices.Sorted(slices.Values(values))[len(values)/2] }
+// firstFiring returns the first period in which at least one of the alerts fires.
+func firstFiring(alerts []promtest.Alert) period {
+	firing := lasting(minuteOf(alerts[0].From), 0)
+	for _, a := range alerts {
+		if minuteOf(a.From) <= firing.until {
+			firing.until = max(firing.until, minuteOf(a.Until))
+		}
+	}
+	return firing
+}
 
 // formatDelays returns a table with the delay and, in parentheses, the limit. A missed goal is bold.
 func formatDelays(table map[string][]*measurement) string {
@@ -151,24 +191,9 @@ func formatDelays(table map[string][]*measurement) string {
 	return text.String()
 }
 
-// publish prints the results of a full run, and checks that the alerting guide has the same figures.
-func publish(t *testing.T, results string) {
-	if !fullRun {
-		return
-	}
-	fmt.Println("\n" + results)
-	reference, err := os.ReadFile("../testdata/alerts.tmpl")
-	require.NoError(t, err)
-	assert.True(t, strings.Contains(string(reference), results), "copy the printed results into dashboards/rules/testdata/alerts.tmpl")
-}
-
 func formatDelay(minutes int) string {
-	switch {
-	case minutes >= never:
+	if minutes >= never {
 		return fmt.Sprintf("over %d days", incidentLength/day)
-	case minutes >= 2*hour:
-		return fmt.Sprintf("%.1f h", float64(minutes)/hour)
-	default:
-		return fmt.Sprintf("%d min", minutes)
 	}
+	return formatMinutes(minutes)
 }

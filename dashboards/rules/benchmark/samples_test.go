@@ -2,39 +2,42 @@ package benchmark
 
 import (
 	"fmt"
-	"maps"
 	"slices"
 	"testing"
 
+	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-func TestAlertsReadHalfAsManySamplesAsBefore(t *testing.T) {
+func TestAlertsReadNoMoreSamplesThanBefore(t *testing.T) {
 	testutil.Slow(t)
-	const (
-		bots   = 40
-		before = 24.37e6 // samples a minute that the rules of 0.5.0 read from the same series
-	)
-	history := newBot(0, 1_000, incidentStart+1).history(t, botSources)
-	alerts := defaultRules(t)
-	total := 0.0
-	fmt.Printf("\n| Alert | Million samples a minute for %d bots |\n| --- | ---: |\n", bots)
-	for _, name := range slices.Sorted(maps.Keys(alerts)) {
-		samples := 0.0
-		for _, r := range alerts[name] {
-			read := float64(history.SamplesRead(t, r.query, timeOf(incidentStart)))
-			if r.isPerBot() {
-				read *= bots
-			}
-			samples += read / float64(r.interval)
-		}
-		if samples >= 50_000 {
-			fmt.Printf("| %s | %.2f |\n", name, samples/1e6)
-		}
-		total += samples
+	const bots = 40
+	m := monitoring{rules: loadRules(t, "Bot", ""), scrapeInterval: 1}
+	history := m.scrape(t, newBot(0, 1_000, incidentStart+1).simulate(botSources))
+	withSegments := m.scrape(t, newBot(0, 1_000, incidentStart+1).simulate(slices.Concat(botSources, segments)))
+	withoutBot := slices.DeleteFunc(slices.Clone(history), func(s promql.Series) bool { return s.Metric.Has("bot") })
+
+	// millions returns the samples that the alerts and their recording rules read in a minute.
+	millions := func(alerts string, oneBot []promql.Series) float64 {
+		m.rules = loadRules(t, alerts, "")
+		lastDay := period{incidentStart - day, incidentStart + 1}
+		shared := m.evaluate(t, withoutBot, lastDay).SamplesPerMinute(t)
+		perBot := m.evaluate(t, oneBot, lastDay).SamplesPerMinute(t) - shared
+		return (shared + bots*perBot) / 1e6
 	}
-	fmt.Printf("| All alerts | %.2f |\n\n", total/1e6)
-	assert.LessOrEqual(t, total, min(before/2, 11e6), "samples a minute")
+	fmt.Printf("\n| Alert | Million samples a minute for %d bots |\n| --- | ---: |\n", bots)
+	if fullRun {
+		for _, name := range namesOfAlertsOnBots(t) {
+			fmt.Printf("| %s | %.2f |\n", name, millions(name, withSegments))
+		}
+	}
+	total := millions("Bot", history)
+	totalWithSegments := millions("Bot", withSegments)
+	fmt.Printf("| All alerts, without segments | %.3f |\n| All alerts | %.3f |\n\n", total, totalWithSegments)
+
+	// The limits are what the rules of 0.6.0 read for the same bots.
+	assert.LessOrEqual(t, total, 7.62, "million samples a minute without segments")
+	assert.LessOrEqual(t, totalWithSegments, 10.05, "million samples a minute")
 }

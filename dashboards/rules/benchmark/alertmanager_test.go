@@ -1,0 +1,211 @@
+package benchmark
+
+import (
+	"cmp"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/stretchr/testify/require"
+	"go.yaml.in/yaml/v3"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+)
+
+// A reason says why Alertmanager sends a notification about a group of alerts.
+type reason string
+
+const (
+	fired          reason = "fired"
+	repeated       reason = "repeated"
+	partlyResolved reason = "partly resolved"
+	resolved       reason = "resolved"
+)
+
+type notification struct {
+	minute int
+	reason reason
+	alert  promtest.Alert // an alert to which the reason applies
+}
+
+// notify returns the notifications that Alertmanager sends in a period with the shipped configuration.
+func notify(t *testing.T, alerts []promtest.Alert, p period) []notification {
+	config, err := os.ReadFile("../../../deploy/alertmanager/alertmanager.yml")
+	require.NoError(t, err)
+	var am alertmanager
+	require.NoError(t, yaml.Unmarshal(config, &am))
+	for minute := p.from; minute < p.until; minute++ {
+		now := timeOf(minute)
+		for len(alerts) > 0 && !alerts[0].From.After(now) {
+			am.receive(alerts[0], minute)
+			alerts = alerts[1:]
+		}
+		am.firing = slices.DeleteFunc(am.firing, func(a promtest.Alert) bool { return !a.Until.After(now) })
+		for _, g := range am.groups {
+			if len(g.alerts) > 0 && minute >= g.nextFlush {
+				am.flush(g, minute)
+			}
+		}
+	}
+	return am.sent
+}
+
+func (n notification) log(t *testing.T, bot string) {
+	if !logNotifications {
+		return
+	}
+	at := timeOf(n.minute)
+	t.Logf("%s, day %d, %s: %s %s %s: %s", bot, n.minute/day, at.Format("Mon 15:04"), n.reason, n.alert.Name,
+		n.alert.Labels.MatchLabels(true, "baseline", "severity", "window"), n.alert.Annotation(t, "summary", at))
+}
+
+type matchers struct{ labels.Selector }
+
+func (m *matchers) UnmarshalYAML(node *yaml.Node) (err error) {
+	var list []string
+	if err := node.Decode(&list); err != nil {
+		return err
+	}
+	m.Selector, err = promParser.ParseMetricSelector("{" + strings.Join(list, ",") + "}")
+	return err
+}
+
+type route struct {
+	Matchers       matchers
+	Continue       bool
+	GroupBy        []string        `yaml:"group_by"`
+	GroupWait      *model.Duration `yaml:"group_wait"`
+	GroupInterval  *model.Duration `yaml:"group_interval"`
+	RepeatInterval *model.Duration `yaml:"repeat_interval"`
+	Routes         []route
+
+	path string
+}
+
+func wholeMinutes(d *model.Duration) int { return int(time.Duration(*d) / time.Minute) }
+
+// find returns the route of an alert. It skips routes that continue, so that a critical alert counts once.
+func (r route) find(alert labels.Labels) route {
+	for i, child := range r.Routes {
+		if child.Continue || !child.Matchers.Matches(alert) {
+			continue
+		}
+		child.path = fmt.Sprint(r.path, "/", i)
+		child.GroupWait = cmp.Or(child.GroupWait, r.GroupWait)
+		child.GroupInterval = cmp.Or(child.GroupInterval, r.GroupInterval)
+		child.RepeatInterval = cmp.Or(child.RepeatInterval, r.RepeatInterval)
+		if child.GroupBy == nil {
+			child.GroupBy = r.GroupBy
+		}
+		return child.find(alert)
+	}
+	return r
+}
+
+func (r route) groupKey(alert labels.Labels) string {
+	if !slices.Contains(r.GroupBy, "...") {
+		alert = alert.MatchLabels(true, r.GroupBy...)
+	}
+	return r.path + alert.String()
+}
+
+type inhibitRule struct {
+	Source matchers `yaml:"source_matchers"`
+	Target matchers `yaml:"target_matchers"`
+	Equal  []string
+}
+
+func (r inhibitRule) inhibits(source, target labels.Labels) bool {
+	if !r.Source.Matches(source) || !r.Target.Matches(target) {
+		return false
+	}
+	if r.Source.Matches(target) && r.Target.Matches(source) {
+		return false // alerts that match both sides do not inhibit each other
+	}
+	return !slices.ContainsFunc(r.Equal, func(name string) bool { return source.Get(name) != target.Get(name) })
+}
+
+type alertList []promtest.Alert
+
+func (l alertList) contains(alert promtest.Alert) bool {
+	return slices.ContainsFunc(l, func(a promtest.Alert) bool { return labels.Equal(a.Labels, alert.Labels) })
+}
+
+type alertGroup struct {
+	key                 string
+	route               route
+	alerts              alertList
+	notified            alertList // the firing alerts in the last notification
+	nextFlush, lastSent int
+}
+
+// alertmanager emulates routing, grouping and inhibition.
+type alertmanager struct {
+	Route        route
+	InhibitRules []inhibitRule `yaml:"inhibit_rules"`
+
+	firing alertList
+	groups []*alertGroup
+	sent   []notification
+}
+
+func (am *alertmanager) receive(alert promtest.Alert, minute int) {
+	r := am.Route.find(alert.Labels)
+	key := r.groupKey(alert.Labels)
+	i := slices.IndexFunc(am.groups, func(g *alertGroup) bool { return g.key == key })
+	if i < 0 {
+		i = len(am.groups)
+		am.groups = append(am.groups, &alertGroup{key: key, route: r})
+	}
+	g := am.groups[i]
+	if len(g.alerts) == 0 {
+		g.nextFlush = minute + wholeMinutes(r.GroupWait)
+	}
+	g.alerts = append(g.alerts, alert)
+	am.firing = append(am.firing, alert)
+}
+
+func (am *alertmanager) hasEnded(alert promtest.Alert) bool { return !am.firing.contains(alert) }
+
+func (am *alertmanager) isInhibited(alert promtest.Alert) bool {
+	for _, r := range am.InhibitRules {
+		for _, source := range am.firing {
+			if r.inhibits(source.Labels, alert.Labels) {
+				return true
+			}
+		}
+	}
+	return false
+}
+
+// flush sends a notification if the group has changed or a reminder is due.
+func (am *alertmanager) flush(g *alertGroup, minute int) {
+	g.nextFlush = minute + wholeMinutes(g.route.GroupInterval)
+	g.alerts = slices.DeleteFunc(g.alerts, am.hasEnded)
+	g.notified = slices.DeleteFunc(g.notified, func(a promtest.Alert) bool { return am.hasEnded(a) && am.isInhibited(a) })
+	active := slices.DeleteFunc(slices.Clone(g.alerts), am.isInhibited)
+	added := slices.DeleteFunc(slices.Clone(active), g.notified.contains)
+	ended := slices.DeleteFunc(slices.Clone(g.notified), am.firing.contains)
+
+	var n notification
+	switch {
+	case len(added) > 0:
+		n = notification{minute, fired, added[0]}
+	case len(ended) > 0 && len(active) > 0:
+		n = notification{minute, partlyResolved, ended[0]}
+	case len(ended) > 0:
+		n = notification{minute, resolved, ended[0]}
+	case len(active) > 0 && minute-g.lastSent >= wholeMinutes(g.route.RepeatInterval):
+		n = notification{minute, repeated, active[0]}
+	default:
+		return
+	}
+	am.sent = append(am.sent, n)
+	g.notified = active
+	g.lastSent = minute
+}
