@@ -80,7 +80,7 @@ func (e *Evaluation) alertFrom(r *rule, out *output, start int) Alert {
 	for isRunning(end) && out.alert.states[end].firing {
 		end++
 	}
-	until := e.timeOf(end - 1).Add(alertLifetime)
+	until := e.timeOf(end - 1).Add(max(alertLifetime, e.server.Interval))
 	if isRunning(end) {
 		until = e.timeOf(end)
 	}
@@ -129,8 +129,12 @@ func (e *Evaluation) nextState(r *rule, state alertState, step int, holds bool) 
 	if !state.active {
 		state = alertState{active: true, first: step}
 	}
+	wait := time.Duration(r.For)
+	if e.server.Interval > r.interval() {
+		wait = wait.Round(e.server.Interval)
+	}
 	state.last = step
-	state.firing = e.elapsed(state.first, step) >= time.Duration(r.For)
+	state.firing = e.elapsed(state.first, step) >= wait
 	return state
 }
 

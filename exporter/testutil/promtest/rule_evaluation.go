@@ -25,7 +25,8 @@ var stale = math.Float64frombits(value.StaleNaN)
 type Server struct {
 	// From and Until are the times of the first and the last evaluation. Nothing was recorded before From.
 	From, Until time.Time
-	// Interval applies to all groups, and must be under five minutes. The default is the longest interval of any group.
+	// Interval applies to all groups. The default is the longest interval of any group. A longer interval
+	// is a faster approximation, in which for is rounded to the nearest number of evaluations.
 	Interval time.Duration
 	// Retention, if set, is the age at which samples are deleted.
 	Retention time.Duration
@@ -62,7 +63,6 @@ func (rs *Rules) Evaluate(t testing.TB, history History, server Server) *Evaluat
 			server.Interval = max(server.Interval, r.interval())
 		}
 	}
-	require.Less(t, server.Interval, 5*time.Minute, "results must not expire between evaluations")
 	e := &Evaluation{rules: rs, history: history, server: server, outputs: map[*rule][]*output{}}
 	for at := server.From; !at.After(server.Until); at = at.Add(server.Interval) {
 		if server.Down == nil || !server.Down(at) {
@@ -145,6 +145,9 @@ func (e *Evaluation) startsAt(step int) bool {
 	return step == 0 || e.elapsed(step-1, step) > e.server.Interval
 }
 
+// lookback returns Prometheus's default, or longer if results would otherwise expire between evaluations.
+func (e *Evaluation) lookback() time.Duration { return max(5*time.Minute, e.server.Interval) }
+
 func (e *Evaluation) timeOf(step int) time.Time { return time.UnixMilli(e.times[step]).UTC() }
 
 func (e *Evaluation) elapsed(from, to int) time.Duration {
@@ -152,14 +155,24 @@ func (e *Evaluation) elapsed(from, to int) time.Duration {
 }
 
 func (e *Evaluation) evaluateRule(t testing.TB, r *rule, steps span) {
+	visible := view{e, r, steps}
+	if visible.isEmpty(r.parsed) {
+		e.store(t, r, steps, nil)
+		return
+	}
+	options := promql.NewPrometheusQueryOpts(false, e.lookback())
 	from, until := e.timeOf(steps.start), e.timeOf(steps.end-1)
-	query, err := engine.NewRangeQuery(t.Context(), view{e, r, steps}, nil, r.Expr, from, until, e.server.Interval)
+	query, err := engine.NewRangeQuery(t.Context(), visible, options, r.Expr, from, until, e.server.Interval)
 	require.NoError(t, err, r.Expr)
 	defer query.Close()
 	shortenAlertRanges(query)
 	matrix, err := query.Exec(t.Context()).Matrix()
 	require.NoError(t, err, r.Expr)
+	e.store(t, r, steps, matrix)
+}
 
+// store replaces the rule's results in the steps.
+func (e *Evaluation) store(t testing.TB, r *rule, steps span, matrix promql.Matrix) {
 	for _, out := range e.outputs[r] {
 		fill(out.result, steps, stale)
 	}

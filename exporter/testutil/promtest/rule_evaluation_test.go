@@ -22,6 +22,7 @@ groups:
       - {record: high, expr: 'level{kpi="a"} > 5'}
       - {record: recent, expr: 'sum by (bot) (count_over_time(ALERTS{alertname="Held"}[10m]))'}
       - {record: earlier, expr: 'count by (bot) (ALERTS{alertname="Held"} offset 3m)'}
+      - {record: holding, expr: 'recent < 7 and on (bot) ALERTS{alertname="Held"}'}
       - alert: Plain
         expr: high{kpi="a"}
         for: 2m
@@ -29,7 +30,7 @@ groups:
       - alert: Held
         expr: |-
           max by (bot) (high{kpi="a"} > 7 unless on (bot) ALERTS{alertname="Plain", alertstate="firing"}) unless earlier
-          or recent < 7 and on (bot) ALERTS{alertname="Held"}
+          or holding
         for: 1m
         keep_firing_for: 2m
         labels: {team: '{{ $labels.bot }}-team'}

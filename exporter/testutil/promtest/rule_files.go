@@ -41,6 +41,7 @@ type rule struct {
 
 	group     *ruleGroup
 	position  int // in the order of evaluation
+	parsed    parser.Expr
 	selectors [][]*labels.Matcher
 }
 
@@ -87,6 +88,7 @@ func parseRules(t testing.TB, files map[string][]byte) (list []*rule) {
 			for _, r := range group.Rules {
 				expr, err := queryParser.ParseExpr(r.Expr)
 				require.NoError(t, err, r.Expr)
+				r.parsed = expr
 				r.group = group
 				r.position = len(list)
 				r.selectors = parser.ExtractSelectors(expr)
