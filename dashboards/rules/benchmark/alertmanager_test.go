@@ -59,6 +59,7 @@ func (n notification) log(t *testing.T, bot string) {
 	if !logNotifications {
 		return
 	}
+	t.Helper()
 	at := timeOf(n.minute)
 	t.Logf("%s, day %d, %s: %s %s %s: %s", bot, n.minute/day, at.Format("Mon 15:04"), n.reason, n.alert.Name,
 		n.alert.Labels.MatchLabels(true, "baseline", "severity", "window"), n.alert.Annotation(t, "summary", at))

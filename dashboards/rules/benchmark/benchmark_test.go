@@ -6,6 +6,7 @@
 //
 //	CHECK_ALERTS=1         Run everything instead of a quick subset.
 //	ALERT_SEED=N           Simulate other bots. Only the overall goals are checked, and not the single cases.
+//	ALERT_INTERVAL=N       Evaluate simulations of four weeks or more every N minutes. The default of 10 is fast, but inexact.
 //	ALERT_NOTIFICATIONS=1  Log every notification with its text.
 //	ALERT_RECORDINGS=DIR   Also replay the recorded calls and ratings in this directory.
 package benchmark
@@ -34,15 +35,19 @@ var (
 	fullRun          = os.Getenv("CHECK_ALERTS") != ""
 	logNotifications = os.Getenv("ALERT_NOTIFICATIONS") != ""
 	recordingsDir    = os.Getenv("ALERT_RECORDINGS")
-	seedShift        uint64
+	seedShift        = uint64(numberFromEnv("ALERT_SEED", "0"))
+	longRunInterval  = numberFromEnv("ALERT_INTERVAL", "10")
 )
 
-func TestMain(m *testing.M) {
-	var err error
-	seedShift, err = strconv.ParseUint(cmp.Or(os.Getenv("ALERT_SEED"), "0"), 10, 32)
+func numberFromEnv(name, preset string) int {
+	number, err := strconv.ParseUint(cmp.Or(os.Getenv(name), preset), 10, 31)
 	if err != nil {
-		log.Fatalf("failed to read ALERT_SEED: %v", err)
+		log.Fatalf("failed to read %s: %v", name, err)
 	}
+	return int(number)
+}
+
+func TestMain(m *testing.M) {
 	debug.SetGCPercent(300) // queries produce much garbage
 	m.Run()
 }

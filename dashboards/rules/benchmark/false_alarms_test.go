@@ -80,7 +80,7 @@ func countFalseAlarms(t *testing.T, count int, newHealthyBot func(number int) he
 // falseAlarms watches the bot from its first day. Its Prometheus is down for 20 minutes at a random time in
 // every week. The learned rules get their own Alertmanager, so that no missed target inhibits them.
 func (b healthyBot) falseAlarms(t *testing.T, loaded *promtest.Rules) (learned, other alarms) {
-	m := monitoring{rules: loaded, scrapeInterval: 2, evaluationInterval: 4}
+	m := monitoring{rules: loaded, scrapeInterval: 2, evaluationInterval: longRunInterval}
 	for start := 0; start < b.minutes; start += week {
 		m.prometheusDown = append(m.prometheusDown, lasting(start+b.random.IntN(week), 20))
 	}

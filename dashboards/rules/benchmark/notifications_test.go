@@ -35,7 +35,7 @@ type situation struct {
 	settings   string
 	changes    []change
 	channels   []float64  // shares of the traffic; the default is one channel
-	monitoring monitoring // by default, it scrapes and evaluates every two minutes
+	monitoring monitoring // by default, it scrapes every two minutes
 	watched    period     // the default is from the day before the incident until the end of its last day
 
 	// Without an incident, the goal is an average per bot.
@@ -47,7 +47,8 @@ type situation struct {
 	within           delays
 	maxNotifications int // if set, the alert must also not resolve during the incident more often than maxEarly
 	maxEarly         int
-	resolvesWithin   int // if set, the time from the end of the incident
+	firesAtEnd       bool // the alert must fire again after an early resolution
+	resolvesWithin   int  // if set, the time from the end of the incident
 }
 
 // delays holds a time for each of the botSizes.
@@ -109,6 +110,9 @@ func (s *situation) prepare(t *testing.T) {
 	s.monitoring.scrapeInterval = cmp.Or(s.monitoring.scrapeInterval, 2)
 	s.monitoring.evaluationInterval = s.monitoring.scrapeInterval
 	s.watched = cmp.Or(s.watched, days(s.incident.from/day-1, s.incident.until/day+1))
+	if s.watched.until-s.watched.from >= 4*week {
+		s.monitoring.evaluationInterval = longRunInterval
+	}
 	if s.channels == nil {
 		s.channels = []float64{1}
 	}
@@ -222,6 +226,9 @@ func (s situation) judgeIncident(bots []inbox, within int) (v verdict) {
 	if s.maxNotifications > 0 {
 		v.add(median(counts) <= s.maxNotifications, fmt.Sprint(median(counts), " notifications"), s.maxNotifications)
 		v.add(median(early) <= s.maxEarly, fmt.Sprint(median(early), " early resolutions"), s.maxEarly)
+	}
+	if s.firesAtEnd && median(resolutions) == 0 {
+		v.add(false, "stays resolved", "fires again")
 	}
 	if s.resolvesWithin > 0 {
 		resolution := median(resolutions)

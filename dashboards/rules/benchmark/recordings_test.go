@@ -72,6 +72,7 @@ func (r recording) measure(t *testing.T) (alarms int, verdicts []verdict) {
 		s.alerts = "CSATDropped"
 	}
 	s.prepare(t)
+	s.monitoring.evaluationInterval = s.monitoring.scrapeInterval
 	replay := func(random *rand.Rand, _ float64) *activity { return r.replay(random, chats, s) }
 	alarms = s.watch(t, size, 0, replay).alarms
 

@@ -165,7 +165,8 @@ var furtherSituations = []situation{
 		incident: lasting(tuesday, 2*day), fault: handoverRate(0.26), within: delays{8 * hour, 3 * hour}, maxNotifications: 2},
 	// The alert expires in Alertmanager, which adds a resolution and a notification.
 	{name: "prometheus-down-in-incident", alerts: handoverAlert, monitoring: prometheusDown(tuesday+day, hour),
-		incident: lasting(tuesday, 2*day), fault: handoverRate(0.26), within: delays{8 * hour, 3 * hour}, maxNotifications: 4, maxEarly: 1},
+		incident: lasting(tuesday, 2*day), fault: handoverRate(0.26), within: delays{8 * hour, 3 * hour}, maxNotifications: 4, maxEarly: 1,
+		firesAtEnd: true},
 }
 
 func prometheusDown(from, length int) monitoring {
