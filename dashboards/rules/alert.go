@@ -54,7 +54,9 @@ type Alert struct {
 
 // Range returns the time range that a link to the alert's dashboard opens. It covers two of the
 // rule's periods, so that a chart also shows the time before the problem began.
-func (a *Alert) Range() Duration { return max(IncidentRange, 2*a.period) }
+func (a *Alert) Range() Duration { return rangeFor(a.period) }
+
+func rangeFor(period Duration) Duration { return max(IncidentRange, 2*period) }
 
 // Grouping labels for alerts and recording rules. KPIs are grouped by job, bot and channel, and
 // other metrics by job only.

@@ -104,11 +104,14 @@ func (r thresholdRule) add() {
 	prefix := cmp.Or(r.alert.prefix, botChannelPrefix)
 	a := Alert{
 		Suffix: fixed, Labels: map[string]string{alertBaseline.Name: fixed}, Module: r.alert.module(r.selection),
-		Expr: r.above(), group: r.baseline.Name, period: slices.Max(r.rate.Windows),
+		Expr: r.above(), group: r.baseline.Name,
 		Summary:     prefix + "the " + r.alert.rate + " is {{ $value | humanizePercentage }} (threshold {above:percent}).",
 		facts:       prefix + "the " + r.alert.rate + " rose above " + formatPercent(r.rate.Above) + "." + r.currentRates(),
 		Description: r.alert.meaning, Meaning: r.alert.meaning, Cause: r.alert.cause.annotation(r.scope, slices.Min(r.rate.Windows)),
 	}
+	// A link that cannot tell which window fired must show both a sudden and a slow rise.
+	a.period = max(slices.Min(r.rate.Windows), slices.Max(r.rate.Windows)/2)
+	a.linkStart = r.linkStart()
 	starts, records := r.starts()
 	exception, exceptionText := r.exception(r.recorded(r.rate.Windows...))
 	if exceptionText != "" {
@@ -180,6 +183,18 @@ func (c comparison) recordUpperBound() rule {
 	return c.record(upperBoundSeries, e.Min(c.subject()...), fmt.Sprintf(
 		"While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.\n"+
 			"Windows of less than a week get a margin of %d standard deviations and %s.", deviations, formatPercent(1-belowThreshold)))
+}
+
+// linkStart returns a template for the start of the dashboard link's time range, which is short if the shortest window
+// is above the threshold. It returns "" if all windows have the same range.
+func (r thresholdRule) linkStart() string {
+	shortest, longest := slices.Min(r.rate.Windows), slices.Max(r.rate.Windows)
+	if rangeFor(shortest) == rangeFor(longest) {
+		return ""
+	}
+	r.scope = printfScope(r.scope, r.subject()...)
+	ifSudden := withQuery(r.alert.above(r.selection, r.rate.Share, shortest), labelArguments(r.subject()))
+	return ifSudden + timeTemplate(-rangeFor(shortest)) + "{{ else }}" + timeTemplate(-rangeFor(longest)) + "{{ end }}"
 }
 
 // currentRates returns a template with a sentence about each of the threshold's windows.
