@@ -242,7 +242,7 @@ func (c comparison) recordIncident() (deviationRule, sizeRule, ongoingRule rule)
 	incidentSize := c.series(sizeSeries).EachOver("avg_over_time", week.window())
 	atWorst := c.excess(s).Add(promql.Number(recoveryFactor).Mul(s.variance.Func("sqrt"))).Div(s.observations)
 	recovered := deviation.Where("<", calmDeviation).And(atWorst.CompareIgnoring("<", alertWindow, incidentSize))
-	hasData := c.recorded(week).observations.Where(">", 0).And(incidentSize, c.subject()...)
+	hasData := s.observations.Where(">", 0).And(incidentSize, c.subject()...)
 	ongoingRule = c.recordOngoing(hasData, recovered,
 		"1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window\n"+
 			"since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.")

@@ -46,7 +46,7 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 			"The windows in which, even with %d more, the handovers are below %s of the usual number and half that of an ordinary low day.",
 			spareFailures, formatPercent(s.Factor))),
 		all.recordFired(sel.spec.key),
-		all.recordOngoing(all.recorded(week).expected.Where(">", minExpected), recovered,
+		all.recordOngoing(total.expected.Where(">", minExpected), recovered,
 			"1 while the alert has to continue, and 0 if hardly any handovers are expected or after a recovery.\n"+
 				"A recovery is a window since the alert began that has clearly more than half of the usual handovers."))
 	a.facts, a.linkStart = facts{botChannelPrefix, "chats had a handover"}.templates(c, low)

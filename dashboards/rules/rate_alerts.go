@@ -179,7 +179,7 @@ func (c comparison) recordUpperBound() rule {
 	chance := promql.Number(deviations).Mul(s.observed.Add(promql.Number(deviations)).Func("sqrt"))
 	bounds := lastWeek.observed.Div(lastWeek.observations).Or(s.observed.Add(chance).Div(s.observations).Div(promql.Number(belowThreshold)))
 	firing := c.firing(c.spec.key).Is(alertBaseline, fixed).Each()
-	e := c.duringAlert(bounds, fixed).Or(firing).And(firing, c.subject()...).And(lastWeek.observations.Where(">", 0), c.subject()...)
+	e := c.duringAlert(bounds, fixed).Or(firing).And(firing, c.subject()...).And(s.observations.Where(">", 0), c.subject()...)
 	return c.record(upperBoundSeries, e.Min(c.subject()...), fmt.Sprintf(
 		"While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.\n"+
 			"Windows of less than a week get a margin of %d standard deviations and %s.", deviations, formatPercent(1-belowThreshold)))
