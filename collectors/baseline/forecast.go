@@ -47,7 +47,9 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 	sameWeekday := onWeekdayOf(days, number)
 	rates, doubts := weeklyRhythm(sameWeekday, &daily, noise)
 	swing := noise.swing
-	if len(sameWeekday) == 0 {
+	// A rate can jump when an office opens or closes, whereas ratings depend little on the time.
+	canJump := scale == Rate
+	if canJump && len(sameWeekday) == 0 {
 		swing = math.Hypot(swing, newWeekdaySwing)
 	}
 	// The usual rate is itself an estimate, and its error does not even out over a longer window.
@@ -61,7 +63,8 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 		shift := max(rates[wrap(hour-1)], rate, rates[wrap(hour+1)]) - rate
 		tolerance = math.Hypot(tolerance, shiftMargin*shift) + doubts[hour]
 		limit := shift + maxTolerance*(1-rate-shift)
-		if tolerance > limit || isFirstTime(days, hour) {
+		unpredictable := canJump && isFirstTime(days, hour)
+		if tolerance > limit || unpredictable {
 			tolerance = limit
 		}
 		f.hours[hour] = usual{
