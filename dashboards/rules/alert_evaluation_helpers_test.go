@@ -3,16 +3,11 @@ package rules
 import (
 	"cmp"
 	"context"
-	"maps"
-	"math"
 	"net/url"
-	"slices"
 	"testing"
 	"time"
 
 	"github.com/prometheus/common/model"
-	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/model/value"
 	"github.com/prometheus/prometheus/promql"
 	"github.com/prometheus/prometheus/template"
 	"github.com/stretchr/testify/require"
@@ -58,30 +53,6 @@ func (h history) fires(t *testing.T, r rule, every, until time.Duration) map[tim
 		}
 	}
 	return firing
-}
-
-// addAlerts adds the ALERTS series that Prometheus writes while a rule fires.
-func (h *history) addAlerts(r rule, firing map[time.Duration][]promql.Sample, every, until time.Duration) {
-	stale := math.Float64frombits(value.StaleNaN)
-	all := map[string]*promql.Series{}
-	for at := time.Duration(0); at <= until; at += every {
-		for _, sample := range firing[at] {
-			b := labels.NewBuilder(sample.Metric).Set("__name__", "ALERTS").Set("alertname", r.Alert).Set("alertstate", "firing")
-			for name, text := range r.Labels {
-				b.Set(name, text)
-			}
-			key := b.Labels().String()
-			if all[key] == nil {
-				all[key] = &promql.Series{Metric: b.Labels()}
-			}
-			s := all[key]
-			s.Floats = slices.DeleteFunc(s.Floats, func(p promql.FPoint) bool { return p.T == sample.T })
-			s.Floats = append(s.Floats, promql.FPoint{T: sample.T, F: 1}, promql.FPoint{T: (at + every).Milliseconds(), F: stale})
-		}
-	}
-	for _, key := range slices.Sorted(maps.Keys(all)) {
-		h.History = append(h.History, *all[key])
-	}
 }
 
 // expandAnnotation expands an annotation template for a firing series as Prometheus does.

@@ -18,6 +18,7 @@ import (
 // firingCase lists the times at which an alert must and must not fire for the given series. The
 // series use promtool's notation, and get default labels for one exporter and one bot. To test only
 // the rules of one severity, append it to the alert's name, as in "BotSilent warning".
+// Append "learned" instead to add the baselines that the exporter would learn from the series.
 type firingCase struct {
 	alert, interval, series string
 	quiet, fires            []string
@@ -114,7 +115,7 @@ var firingCases = []firingCase{
 	{"BotSilent warning", "30m", userMessages + `0+0.25x480; bot_chats_started_total 0+0.1x480; bot_response_seconds_count{sender="bot"} 0+0.25x240 60x240`, []string{"130h"}, []string{"145h"}}, // 5 chats a day
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
-	{"BotHandoverFell", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2120m"}},
+	{"BotHandoverFell learned", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2190m"}},
 	// The next four test cases are, in order: (1) a busy bot whose traffic stops on its second day,
 	// (2) the same with less traffic, (3) a bot that is only quiet at night and on its first
 	// weekend, and (4) a bot whose traffic stops after a week.
@@ -140,18 +141,18 @@ var firingCases = []firingCase{
 	{"BotChatsAbandoned", "30m", `bot_chats_outcome_total{outcome="contained"} 0+12x120; bot_chats_outcome_total{outcome="abandoned"} 0+4x96 384+12x24; ` +
 		`bot_topic_chats_total{topic="hours",outcome="abandoned"} 0+4x120; bot_topic_chats_total{topic="refunds",outcome="abandoned"} 0x96 0+3x24; ` +
 		`bot_topic_chats_total{topic="delivery",outcome="contained"} 0x96 0+9x24`, []string{"47h"}, []string{"55h"}},
-	// The segment has its first abandoned chat after eight days, so that series has no baseline.
-	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+45x768 34595+35x480; ` +
+	// The segment has its first abandoned chat after eight days.
+	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+45x768 34595+35x480; ` +
 		`bot_segment_chats_total{segment="acme",outcome="abandoned"} _x768 0+15x480`, []string{"191h"}, []string{"194h", "240h"}},
-	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+9x768 6918+6x200 8127+9x200; ` +
+	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="acme",outcome="contained"} 0+9x768 6918+6x200 8127+9x200; ` +
 		`bot_segment_chats_total{segment="acme",outcome="escalated"} 0+1x768 772+4x200 1573+1x200`, []string{"194h", "290h"}, []string{"200h", "240h"}},
 	// The alert ignores a segment without history, and the mixture of segments beyond the limit.
-	{"BotSegmentUnhealthy", "15m", `bot_segment_chats_total{segment="new",outcome="abandoned"} _x768 0+50x400; ` +
+	{"BotSegmentUnhealthy learned", "15m", `bot_segment_chats_total{segment="new",outcome="abandoned"} _x768 0+50x400; ` +
 		`bot_segment_chats_total{segment="__other__",outcome="contained"} 0+50x1200; ` +
 		`bot_segment_chats_total{segment="__other__",outcome="abandoned"} 0+1x768 818+50x400`, []string{"194h", "210h", "218h", "280h"}, nil},
 	{"BotHandoverRateHigh", "1m", `bot_chats_started_total 0+2x400; bot_handover_chats_total 0x120 0+1x60 60x220`, []string{"2h", "5h"}, []string{"3h"}},
 	{"BotHandoverRateHigh", "5m", `bot_chats_started_total 0+0.25x600; bot_handover_chats_total 0+0.1x600`, []string{"23h"}, []string{"26h"}}, // 3 chats per hour reach the minimum count only in the 1-day window
-	{"BotHandoverRateHigh", "30m", `bot_chats_started_total 0+20x800; bot_handover_chats_total 0+2x360 720+6x200`, []string{"170h"}, []string{"192h"}},
+	{"BotHandoverRateHigh learned", "30m", `bot_chats_started_total 0+20x800; bot_handover_chats_total 0+2x360 720+6x200`, []string{"170h"}, []string{"192h"}},
 	{"BotHandoverWaitLong", "1m", `bot_handover_wait_seconds_bucket{le="300"} 0x400; bot_handover_wait_seconds_bucket{le="600"} 0+1x400; bot_handover_wait_seconds_bucket{le="+Inf"} 0+1x400; bot_handover_wait_seconds_count 0+1x400`,
 		[]string{"5m"}, []string{"2h"}},
 	// The next three test cases check when waiting users cause an alert. It must fire if human
@@ -163,15 +164,18 @@ var firingCases = []firingCase{
 	{"BotHandoverWaitLong", "1m", `bot_handover_oldest_recent_wait_seconds 0+60x1700; bot_handover_requests_total{via="takeover"} 0+0.5x1700; bot_handover_wait_seconds_count 0+0.4x1700`, []string{"1h", "25h40m"}, nil},
 	{"BotHandoverUnanswered", "5m", `bot_handover_wait_seconds_count 0+1x600; bot_handover_unanswered_total 0x360 0+3x240`, []string{"30h"}, []string{"42h"}},
 	{"BotNegativeFeedbackHigh", "30m", `bot_feedback_ratings{rating="positive"} 0+3x200; bot_feedback_ratings{rating="negative"} 0x48 0+3x150`, []string{"24h"}, []string{"48h"}},
-	{"BotNegativeFeedbackHigh", "15m", `bot_feedback_total{rating="positive"} 0+18x900; bot_feedback_total{rating="negative"} 0+2x800 1608+8x100`, []string{"200h"}, []string{"203h"}},
+	{"BotNegativeFeedbackHigh learned", "15m", `bot_feedback_total{rating="positive"} 0+18x900; bot_feedback_total{rating="negative"} 0+2x800 1608+8x100`, []string{"200h"}, []string{"203h"}},
 	{"BotCSATLow", "1h", `bot_csat_score_count 0+1x400; bot_csat_score_sum 0+3x400`, []string{"24h"}, []string{"100h"}},
-	{"BotCSATDropped", "1h", `bot_csat_score_count 0+2x400; bot_csat_score_sum 0+9x192 1735+7x208`, []string{"192h"}, []string{"216h", "330h"}},
-	// Without a whole day of history, the ratings must be clearly below the assumed value.
-	{"BotCSATDropped", "5m", `bot_csat_score_count 0+8x400; bot_csat_score_sum 0+30x144 4336+16x256`, []string{"12h"}, []string{"13h"}},
+	{"BotCSATDropped learned", "1h", `bot_csat_score_count 0+2x400; bot_csat_score_sum 0+9x192 1735+7x208`, []string{"192h"}, []string{"216h", "330h"}},
+	// A small lasting drop from 4.3 to 3.8 fires, even if the exporter is too old to have baselines.
+	{"BotCSATDropped learned", "1h", `bot_csat_score_count 0+2x600; bot_csat_score_sum 0+8.6x359 3096+7.6x240`, []string{"360h"}, []string{"450h", "590h"}},
+	{"BotCSATDropped", "1h", `bot_csat_score_count 0+2x600; bot_csat_score_sum 0+8.6x359 3096+7.6x240`, []string{"360h"}, []string{"520h"}},
+	// Without a whole day of history, the ratings are compared with the hours so far.
+	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+8x400; bot_csat_score_sum 0+30x144 4336+16x256`, []string{"12h"}, []string{"13h"}},
 	// A bot in its first week is compared with its whole history.
-	{"BotCSATDropped", "5m", `bot_csat_score_count 0+2x900; bot_csat_score_sum 0+8.4x720 6054+6x180`, []string{"60h"}, []string{"63h"}},
+	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+2x900; bot_csat_score_sum 0+8.4x720 6054+6x180`, []string{"60h"}, []string{"63h"}},
 	// In the next two cases, the exporter loses its state and starts again from 0, just when the ratings fall.
-	{"BotCSATDropped", "5m", `bot_csat_score_count 0+4x2400 0+4x600; bot_csat_score_sum 0+16.8x2400 0+4x600`, []string{"200h"}, []string{"201h", "230h"}},
+	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+4x2400 0+4x600; bot_csat_score_sum 0+16.8x2400 0+4x600`, []string{"200h"}, []string{"201h", "230h"}},
 	{"BotCSATLow", "1h", `bot_csat_score_count 0+50x200 0+50x99; bot_csat_score_sum 0+210x200 0+50x99`, []string{"200h"}, []string{"245h"}},
 	{"BotCSATResponseCollapsed", "1h", `bot_csat_offered_total 0+100x300; bot_csat_score_count 0+40x200 8019+19x100`, []string{"200h"}, []string{"225h"}},
 	{"BotModelErrorsHigh", "1m", `bot_llm_calls_total{error=""} 0+9x200; bot_llm_calls_total{error="timeout",model="gpt-5"} _x60 0+2x30 60x110`, []string{"60m", "150m"}, []string{"85m"}},
@@ -251,14 +255,14 @@ var firingCases = []firingCase{
 	{"BotSeriesNearLimit", "1m", `bot_exporter_series 10+10x60; bot_exporter_series_limit 400x60`, []string{"30m"}, []string{"55m"}},
 }
 
-// Each alert fires and resolves as expected without any recorded series. The resulting
+// Each alert fires and resolves as expected. The resulting
 // notifications are compared with testdata/messages.txt.
 func TestEveryAlertFires(t *testing.T) {
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
-	rules, fire, messages := map[string][]rule{}, map[string]bool{}, map[string]string{}
+	rules, fire, messages := map[string][]*Alert{}, map[string]bool{}, map[string]string{}
 	for _, a := range alerts {
-		rules[a.Name] = append(rules[a.Name], a.prometheusRule(Defaults()))
+		rules[a.Name] = append(rules[a.Name], a)
 	}
 	for _, f := range firingCases {
 		name, severity, _ := strings.Cut(f.alert, " ")
@@ -269,20 +273,21 @@ func TestEveryAlertFires(t *testing.T) {
 			for _, at := range append(f.quiet, f.fires...) {
 				until = max(until, parseDuration(t, at))
 			}
-			for _, r := range rules[name] {
-				if strings.HasPrefix(r.Labels["severity"], severity) {
-					firing := past.fires(t, r, every, until)
-					past.addAlerts(r, firing, every, until)
-					for at := range firing {
-						assert.False(t, on[at] && r.Labels["window"] == "", "after %s, two severities fire and neither inhibits the other", at)
-						on[at] = true
-					}
-					if title := fmt.Sprint(name, " after ", r.For, " ", r.Labels); len(f.fires) > 0 && messages[title] == "" {
-						for _, sample := range firing[parseDuration(t, f.fires[0]).Truncate(every)] {
-							messages[title] = title + "\n"
-							for _, text := range []string{"summary", "description", "dashboard_url"} {
-								messages[title] += "\t" + strings.ReplaceAll(past.expandAnnotation(t, r.Annotations[text], sample), "\n", "\n\t") + "\n"
-							}
+			if severity == learned {
+				past, severity = past.withBaselines(t, every, until), ""
+			}
+			for _, a := range past.evaluate(t, rules[name], 0, until, every) {
+				if !strings.HasPrefix(a.Labels.Get("severity"), severity) {
+					continue
+				}
+				title := a.Labels.MatchLabels(true, "alertname", "baseline", "module", "severity", "window", "budget").String()
+				for at := a.From.Sub(afterEpoch(0)); afterEpoch(at).Before(a.Until); at += every {
+					assert.False(t, on[at] && !a.Labels.Has("window"), "after %s, two rules fire and neither inhibits the other", at)
+					on[at] = true
+					if len(f.fires) > 0 && at == parseDuration(t, f.fires[0]).Truncate(every) && messages[title] == "" {
+						messages[title] = title + "\n"
+						for _, text := range []string{"summary", "description", "dashboard_url"} {
+							messages[title] += "\t" + strings.ReplaceAll(a.Annotation(t, text, afterEpoch(at)), "\n", "\n\t") + "\n"
 						}
 					}
 				}

@@ -39,11 +39,14 @@ const (
 	chanceFactor = 4
 	// Chance explains more than that in a small sample, so these failures and rating points are always allowed.
 	spareFailures, sparePoints = 3, 5
+	// A user who starts several chats dominates a small segment.
+	spareSegmentChats = 7
 	// calmDeviation is the deviation below which a KPI is close to its usual value.
 	calmDeviation = 0.5
 	// recoveryFactor is the number of standard deviations by which a window must be better than the incident. It is high,
 	// because the variance rises in an incident, and a long incident has many chances to look recovered.
-	recoveryFactor = 5.5
+	// It is also the number of failures or points that are added to a small sample.
+	recoveryFactor = 5
 	// wholeWindow is the share of a window in which an alert must have fired before that window can end the alert.
 	// A window that reaches further back would mistake the time before the incident for a recovery.
 	wholeWindow = 0.9
@@ -160,8 +163,11 @@ func (c comparison) excess(s sums) promql.Expr {
 }
 
 func (c comparison) spare() float64 {
-	if c.isRating() {
+	switch {
+	case c.isRating():
 		return sparePoints
+	case c.baseline == collectors.SegmentBaseline:
+		return spareSegmentChats
 	}
 	return spareFailures
 }
@@ -240,7 +246,8 @@ func (c comparison) recordIncident() (deviationRule, sizeRule, ongoingRule rule)
 		"While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.")
 
 	incidentSize := c.series(sizeSeries).EachOver("avg_over_time", week.window())
-	atWorst := c.excess(s).Add(promql.Number(recoveryFactor).Mul(s.variance.Func("sqrt"))).Div(s.observations)
+	chance := promql.Number(recoveryFactor).Mul(promql.Number(1).Add(s.variance.Func("sqrt")))
+	atWorst := c.excess(s).Add(chance).Div(s.observations)
 	recovered := deviation.Where("<", calmDeviation).And(atWorst.CompareIgnoring("<", alertWindow, incidentSize))
 	hasData := s.observations.Where(">", 0).And(incidentSize, c.subject()...)
 	ongoingRule = c.recordOngoing(hasData, recovered,

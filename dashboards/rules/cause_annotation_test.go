@@ -36,6 +36,6 @@ func TestCauseNamesTheModelOnlyIfCallsReportIt(t *testing.T) {
 				require.Regexp(t, `^ \w.* model.* "?gpt-5"?\.`, text, "%s %s", a.Name, a.Suffix)
 			}
 		}
-		require.Equal(t, 11, checked, "expected the rules on LLM errors, cost and budgets")
+		require.Equal(t, 7, checked, "expected the rules on LLM errors, cost and budgets")
 	}
 }

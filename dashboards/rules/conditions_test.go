@@ -15,6 +15,8 @@ import (
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // condition is an independent Go implementation of an alert's condition. If an alert has several
@@ -377,12 +379,12 @@ func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *
 func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
-	conditions := slices.Concat(conditions, usualConditions())
 	for _, a := range alerts {
-		if a.Incident {
-			continue // it depends on its own state, so TestIncidentLastsUntilTheKPIHasRecovered tests it
+		if a.Labels["baseline"] != "" || slices.ContainsFunc(a.Expr.Defs(), collectors.IsBaseline) {
+			continue // it depends on its own state and on learned values, so worse_than_usual_test.go and the benchmark test it
 		}
 		r := a.prometheusRule(Defaults())
+		r.Expr = a.expr
 		if s, ok := a.Settings.(adaptiveSettings); ok {
 			r.Labels["sensitivity"] = s.adaptive().Sensitivity
 		}
@@ -420,5 +422,5 @@ func (l *condition) matches(r rule) bool {
 		}
 	}
 	metric := l.series[:strings.IndexAny(l.series, "{:=")]
-	return r.Alert == words[0] && strings.Contains(r.Expr, metric) && slices.Contains(words, "usual") == (r.Labels["baseline"] != "")
+	return r.Alert == words[0] && strings.Contains(r.Expr, metric)
 }

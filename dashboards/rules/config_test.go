@@ -21,7 +21,16 @@ func TestThresholdsFileHoldsTheDefaults(t *testing.T) {
 		doc.Rules.Alerts[name] = reflect.Zero(reflect.TypeOf(s)).Interface().(settings)
 	}
 	require.NoError(t, yaml.Unmarshal(files[thresholdsFile], &doc))
+	doc.Rules.Alerts = valuesOf(doc.Rules.Alerts)
 	require.Equal(t, Defaults(), doc.Rules)
+}
+
+func valuesOf(alerts Alerts) Alerts {
+	values := Alerts{}
+	for key, s := range alerts {
+		values[key] = withoutChosen(s)
+	}
+	return values
 }
 
 func TestThresholdsFileExplainsEveryGeneralSetting(t *testing.T) {
@@ -130,8 +139,8 @@ alerts: {BotFallbackRateHigh: {above: 0.4, min_count: 99}, BotTrafficStopped: {m
 	require.Contains(t, string(text), "{BotFallbackRateHigh: {above: 0.5}, BotEventsLate: {disabled: true}}")
 	again, err := decodeConfig(string(text))
 	require.NoError(t, err)
-	require.Equal(t, cfg.Overrides[0].Alerts, again.Overrides[0].Alerts)
-	require.Equal(t, cfg.Alerts, again.Alerts)
+	require.Equal(t, valuesOf(cfg.Overrides[0].Alerts), valuesOf(again.Overrides[0].Alerts))
+	require.Equal(t, valuesOf(cfg.Alerts), valuesOf(again.Alerts))
 }
 
 const customSettings = `

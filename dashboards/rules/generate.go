@@ -39,6 +39,8 @@ type builder struct {
 	alerts  []*Alert
 	limits  map[string]Limit // keyed by KPI name
 	errs    []error
+
+	asIfTuned bool // build the rules that only changed settings select, in order to document them
 }
 
 func newBuilder(cfg Config) *builder {

@@ -41,11 +41,21 @@ func documentedRules(cfg Config) ([]*Alert, error) {
 			cfg.Alerts.set(key, "Sensitivity", sensitivityOff)
 		}
 	}
-	for _, a := range AlertRules(cfg) {
-		if !slices.ContainsFunc(alerts, func(b *Alert) bool { return a.Key == b.Key && a.Threshold == b.Threshold }) {
-			a.Threshold = "the sensitivity of " + a.Name + " is off and " + a.Threshold
-			alerts = append(alerts, a)
+	b := newBuilder(cfg)
+	b.asIfTuned = true
+	for _, spec := range alertSpecs() {
+		spec.addRules(b, spec)
+	}
+	for _, a := range b.alerts {
+		if slices.ContainsFunc(alerts, func(other *Alert) bool { return a.Key == other.Key && a.Threshold == other.Threshold }) {
+			continue
 		}
+		condition := "the sensitivity of " + a.Name + " is off and "
+		if sensitivityOf(cfg.Alerts[a.Name]) == "" {
+			condition = "you have changed a threshold or window, and "
+		}
+		a.Threshold = condition + a.Threshold
+		alerts = append(alerts, a)
 	}
 	return alerts, nil
 }

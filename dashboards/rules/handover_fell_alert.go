@@ -7,8 +7,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// fallWindows leaves out the shortest window, because a handover follows the start of its chat by minutes.
-var fallWindows = []Duration{hour, 3 * hour, 8 * hour, day, 3 * day, week}
+// fallWindows leaves out the shortest windows, because the hours without handovers shift when the clocks change.
+var fallWindows = []Duration{3 * hour, 8 * hour, day, 3 * day, week}
 
 var lowSeries = baselineSeries("window:bot_baseline:far_below_usual")
 
@@ -19,7 +19,7 @@ type fallAlert struct {
 }
 
 func (f fallAlert) add(sel selection, s ShareDrop) {
-	if isTuned(s, sel.spec.defaults) {
+	if sel.asIfTuned || isTuned(s, sel.spec.defaults) {
 		f.belowEarlierDays(sel, s)
 		return
 	}

@@ -12,14 +12,13 @@ import (
 
 // Shares of a fixed threshold.
 const (
-	nearThreshold  = 0.8 // a rate above this share also crosses the threshold on ordinary days
-	belowThreshold = 0.9 // a rate has recovered if it is certainly below this share
-	widespread     = 0.6 // a rate that falls below this share when each chat's influence is capped comes from very few chats
+	nearThreshold = 0.8 // a rate above this share also crosses the threshold on ordinary days
+	widespread    = 0.6 // a rate that falls below this share when each chat's influence is capped comes from very few chats
 )
 
 var (
 	aboveThresholdSeries = baselineSeries("kpi:bot_rate:above_default_threshold")
-	upperBoundSeries     = baselineSeries("kpi:bot_rate:upper_bound")
+	upperBoundSeries     = baselineSeries("window:bot_rate:upper_bound")
 )
 
 // highOrUnusual adds a rule that fires if the rate is worse than usual, and a rule for its fixed threshold.
@@ -162,27 +161,29 @@ func (r thresholdRule) starts() (promql.Expr, []rule) {
 }
 
 // continues returns the condition that keeps the alert firing, so that a rate near the threshold notifies only once.
+// It ends when the rate is far below the threshold, or has been below it for a long time.
 func (r thresholdRule) continues() promql.Expr {
-	e := r.series(upperBoundSeries).Each().Where(">", r.rate.Above)
+	farBelow, longTime := 0.75, week
+	if !r.isDefault() { // a user who chose a threshold expects the alert to follow it closely
+		farBelow, longTime = 0.9, day
+	}
+	recovered := r.series(upperBoundSeries).Each().Compare("<", r.share(farBelow)).
+		Or(r.series(upperBoundSeries, longTime).Each().Where("<", r.rate.Above))
+	applies := r.recorded().observations.Where(">", 0)
 	if r.skipsHighBots() {
 		lastWeek := r.recorded(week)
-		return e.Unless(lastWeek.expected.Compare(">", r.share(nearThreshold).Mul(lastWeek.observations)), r.subject()...)
+		applies = lastWeek.expected.Compare("<", r.share(nearThreshold).Mul(lastWeek.observations))
 	}
-	return e
+	return r.firing(r.spec.key).Is(alertBaseline, fixed).Each().And(applies, r.subject()...).Unless(recovered, r.subject()...)
 }
 
 // recordUpperBound returns the recording rule for the highest rate that is plausible while the fixed threshold fires.
 func (c comparison) recordUpperBound() rule {
-	const deviations = 3
+	deviations := promql.Number(3)
 	s := c.recorded()
-	lastWeek := c.recorded(week)
-	chance := promql.Number(deviations).Mul(s.observed.Add(promql.Number(deviations)).Func("sqrt"))
-	bounds := lastWeek.observed.Div(lastWeek.observations).Or(s.observed.Add(chance).Div(s.observations).Div(promql.Number(belowThreshold)))
-	firing := c.firing(c.spec.key).Is(alertBaseline, fixed).Each()
-	e := c.duringAlert(bounds, fixed).Or(firing).And(firing, c.subject()...).And(s.observations.Where(">", 0), c.subject()...)
-	return c.record(upperBoundSeries, e.Min(c.subject()...), fmt.Sprintf(
-		"While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.\n"+
-			"Windows of less than a week get a margin of %d standard deviations and %s.", deviations, formatPercent(1-belowThreshold)))
+	chance := deviations.Mul(s.observed.Add(deviations).Func("sqrt"))
+	return c.record(upperBoundSeries, c.duringAlert(s.observed.Add(chance).Div(s.observations), fixed),
+		"The highest plausible rate in each window since the fixed threshold began to fire.")
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is short if the shortest window

@@ -1,6 +1,7 @@
 package rules
 
 import (
+	"cmp"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -11,8 +12,7 @@ import (
 	"text/template"
 	"time"
 
-	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/promql"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
 )
@@ -46,7 +46,8 @@ func TestRuleGroupsFitMimirAndAmazonLimits(t *testing.T) {
 				require.LessOrEqual(t, len(g.Rules), rules, g.Name)
 				for i, r := range g.Rules {
 					for _, later := range g.Rules[i:] {
-						if later.Record != "" {
+						alsoEarlier := slices.ContainsFunc(g.Rules[:i], func(earlier rule) bool { return earlier.Record == later.Record })
+						if later.Record != "" && !alsoEarlier {
 							require.NotContains(t, r.Expr, later.Record, "%s reads a series that is recorded later", r.Record)
 						}
 					}
@@ -107,12 +108,7 @@ func TestEveryAlertIsComplete(t *testing.T) {
 		require.Contains(t, a.Summary, ": ", "the summary must have a colon after its subject or before the impact")
 		require.Regexp(t, `^[A-Z].*[.]$`, a.Meaning, a.Name)
 		for _, text := range []string{a.Summary, a.Description} {
-			var read string // the text as a user would read it in a notification
-			if a.Incident {
-				read = history{}.expandAnnotation(t, text, promql.Sample{Metric: labels.FromStrings("bot", "b", "channel", "web", "segment", "s", "tool", "a")})
-			} else {
-				read = expand(t, grafanaText(text), 12)
-			}
+			read := expand(t, grafanaText(text), 12) // the text as a user would read it in a notification
 			require.Regexp(t, `^\S+( \S+){7,}[.]$`, read, "%s needs a whole sentence", a.Name)
 			require.NotRegexp(t, `(?i)\b(todo|tbd|fixme|xxx)\b|%!|no value`, read, "%s is not finished", a.Name)
 		}
@@ -139,11 +135,13 @@ func TestReleasedRecordingRulesAreKept(t *testing.T) {
 
 // Users can only read a rule if it is short.
 func TestAlertsAreShortAndReadRawMetrics(t *testing.T) {
+	// These alerts have no recording rules, so each expression holds both the start and the end of an incident.
+	longer := map[string]int{"BotCSATLow": 1300, "BotTrafficStopped": 1500, "BotEvaluationScoreDropped": 1900}
 	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
 	for _, a := range alerts {
-		require.LessOrEqual(t, len(a.expr), 800, a.Name)
-		require.NotContains(t, a.expr, "job_bot_channel:", a.Name)
+		assert.LessOrEqual(t, len(cmp.Or(a.stateful, a.expr)), cmp.Or(longer[a.Name], 900), a.uid())
+		require.NotRegexp(t, ":bot_|ALERTS", a.expr, a.Name)
 	}
 	files, err := defaultFiles()
 	require.NoError(t, err)
@@ -198,7 +196,6 @@ func TestGrafanaProvisioningFileIsValid(t *testing.T) {
 	}
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
-	alerts = slices.DeleteFunc(alerts, func(a *Alert) bool { return a.Incident })
 	require.Equal(t, len(alerts), n)
 	require.NotContains(t, text, "ALERTS", "Grafana does not write this series")
 }
@@ -268,7 +265,7 @@ overrides:
 			require.Contains(t, a.expr, `"shop"`, "the rule must exclude this bot")
 		}
 	}
-	require.True(t, written["bot-handover-rate-high-3h-usual-bank"])
+	require.True(t, written["bot-handover-rate-high-learned-bank"])
 	deleted := map[string]bool{}
 	for _, r := range grafanaProvisioning(cfg, alerts).DeleteRules {
 		require.False(t, written[r.UID], r.UID)
@@ -283,8 +280,6 @@ overrides:
 	_, alerts, err = Rules(Defaults())
 	require.NoError(t, err)
 	for _, a := range alerts {
-		if !a.Incident {
-			require.Contains(t, strings.Fields(releasedUIDs), a.uid(), "add the UID to uids.txt, and never remove lines from that file")
-		}
+		require.Contains(t, strings.Fields(releasedUIDs), a.uid(), "add the UID to uids.txt, and never remove lines from that file")
 	}
 }

@@ -89,29 +89,21 @@ func (s tenant) scrape(h *history, until time.Duration, rng *rand.Rand) {
 }
 
 // segmentAlerts evaluates the default rules of BotSegmentUnhealthy. It returns the sorted times at which
-// a condition holds, keyed by segment and outcome. It ignores the pending period, so it errs toward
-// firing.
+// the alert fires, keyed by segment and outcome.
 func (h history) segmentAlerts(t *testing.T, from, until time.Duration) map[string][]time.Duration {
 	t.Helper()
-	found, start := map[string][]time.Duration{}, time.Unix(0, 0)
-	for _, a := range AlertRules(Defaults()) {
-		if a.Name != "BotSegmentUnhealthy" || a.Incident {
-			continue
-		}
-		step := max(15*time.Minute, time.Duration(a.period)/72)
-		for _, s := range h.Over(t, a.expr, start.Add(from), start.Add(until), step) {
-			key := s.Metric.Get("segment") + " " + s.Metric.Get("outcome")
-			for _, p := range s.Floats {
-				found[key] = append(found[key], time.Duration(p.T)*time.Millisecond)
-			}
-			slices.Sort(found[key])
+	const step = 30 * time.Minute
+	found := map[string][]time.Duration{}
+	for _, a := range h.withBaselines(t, 2*scrapeInterval, until).evaluate(t, rulesNamed(t, "BotSegmentUnhealthy", "{}"), from, until, step) {
+		key := a.Labels.Get("segment") + " " + a.Labels.Get("outcome")
+		for at := a.From; at.Before(a.Until); at = at.Add(step) {
+			found[key] = append(found[key], at.Sub(afterEpoch(0)))
 		}
 	}
 	return found
 }
 
-// longestRun returns the longest period in which the sorted times have no gap. The longest window is
-// evaluated hourly, so only a longer gap counts.
+// longestRun returns the longest period in which the sorted times have no gap of more than an hour.
 func longestRun(times []time.Duration) (longest time.Duration) {
 	var since time.Duration
 	for i, at := range times {
@@ -162,7 +154,6 @@ func TestSegmentAlertStaysQuietForHealthySegments(t *testing.T) {
 }
 
 // The alert must fire only for the broken tenant and rate, and must keep firing while the problem lasts.
-// A small tenant stays close to its threshold, so its alert may resolve and fire again.
 func TestSegmentAlertFiresOnlyForTheBrokenSegment(t *testing.T) {
 	testutil.Slow(t)
 	const breaks, until = 14 * oneDay, 21 * oneDay
@@ -170,7 +161,7 @@ func TestSegmentAlertFiresOnlyForTheBrokenSegment(t *testing.T) {
 	for _, size := range []struct {
 		hourly        float64
 		within, lasts time.Duration
-	}{{1000, 2 * time.Hour, 2 * oneDay}, {100, 8 * time.Hour, 2 * oneDay}, {20, 2 * oneDay, 0}, {5, 4 * oneDay, 0}} {
+	}{{1000, 2 * time.Hour, 2 * oneDay}, {100, 8 * time.Hour, 2 * oneDay}, {20, 2 * oneDay, 2 * oneDay}, {5, 4 * oneDay, 2 * oneDay}} {
 		for outcome, rate := range map[string]float64{"escalated": 0.35, "abandoned": 0.3} {
 			t.Run(fmt.Sprint(size.hourly, " chats per hour, ", outcome), func(t *testing.T) {
 				var delays, lengths []time.Duration

@@ -112,19 +112,18 @@ func (a Alerts) markChosen(decode func(any) error) error {
 }
 
 // sameValues reports whether two settings have equal values, whether or not the user wrote them.
-func sameValues(a, b settings) bool {
-	values := func(s settings) settings {
-		if rate, ok := s.(Rate); ok {
-			rate.Chosen = false
-			return rate
-		}
-		if score, ok := s.(Score); ok {
-			score.Chosen = false
-			return score
-		}
+func sameValues(a, b settings) bool { return reflect.DeepEqual(withoutChosen(a), withoutChosen(b)) }
+
+func withoutChosen(s settings) settings {
+	switch s := s.(type) {
+	case Rate:
+		s.Chosen = false
+		return s
+	case Score:
+		s.Chosen = false
 		return s
 	}
-	return reflect.DeepEqual(values(a), values(b))
+	return s
 }
 
 // warnAboutSensitivities says where the sensitivity "auto" does not mean "normal".

@@ -2,12 +2,10 @@ package rules
 
 import (
 	"fmt"
-	"maps"
 	"reflect"
 	"slices"
 	"strings"
 	"testing"
-	"time"
 
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
@@ -136,6 +134,8 @@ func TestTunedComparisonWithLastWeekIsKept(t *testing.T) {
 	require.NotContains(t, untuned, "last week")
 	for _, tuning := range append(tunings(key), "severity: critical", "for: 2h") {
 		require.Equal(t, releasedWindows[name], windowsOf(rulesNamed(t, name, forAllBots(key, tuning))), tuning)
+		both := rulesNamed(t, name, fmt.Sprintf("alerts: {%s: {sensitivity: normal}, %s: {%s}}", name, key, tuning))
+		require.Equal(t, []string{learned, fixed, "last week"}, windowsOf(both), tuning)
 		overridden := rulesNamed(t, name, forShop(key, tuning))
 		require.Equal(t, releasedWindows[name], windowsOf(rulesOfShop(overridden)), "%s for one bot", tuning)
 		require.Equal(t, untuned, windowsOf(rulesOfOtherBots(overridden)), "%s for another bot", tuning)
@@ -158,15 +158,19 @@ func TestSensitivityNormalOptsATunedAlertIn(t *testing.T) {
 		require.Equal(t, queriesOf(untuned), queriesOf(rulesNamed(t, name, forAllBots(name, "sensitivity: normal"))))
 
 		optedIn := rulesNamed(t, name, forAllBots(name, tuning+", sensitivity: normal"))
-		require.Equal(t, windowsOf(untuned), windowsOf(optedIn))
+		want := windowsOf(untuned)
+		if name == "BotSegmentUnhealthy" { // the setting configures the older comparison
+			want = append(want, releasedWindows[name]...)
+		}
+		require.Equal(t, want, windowsOf(optedIn))
 		require.NotEqual(t, queriesOf(rulesNamed(t, name, forAllBots(name, tuning))), queriesOf(optedIn))
 
 		oneBot := rulesNamed(t, name, forAllBots(name, tuning)+forShop(name, "sensitivity: normal"))
-		require.Equal(t, windowsOf(untuned), windowsOf(rulesOfShop(oneBot)))
+		require.Equal(t, want, windowsOf(rulesOfShop(oneBot)))
 		require.Equal(t, releasedWindows[name], windowsOf(rulesOfOtherBots(oneBot)))
 
 		inherited := rulesNamed(t, name, forAllBots(name, "sensitivity: normal")+forShop(name, tuning))
-		require.Equal(t, windowsOf(untuned), windowsOf(rulesOfShop(inherited)))
+		require.Equal(t, want, windowsOf(rulesOfShop(inherited)))
 	})
 }
 
@@ -176,46 +180,13 @@ func TestSensitivityLowChangesOnlyTheComparisonWithUsualValues(t *testing.T) {
 		require.Equal(t, windowsOf(normal), windowsOf(low))
 		for i, a := range normal {
 			switch {
-			case a.Incident:
-			case a.Labels["baseline"] == "usual", name == "BotEvaluationScoreDropped":
+			case a.Labels["baseline"] == learned, name == "BotEvaluationScoreDropped":
 				require.NotEqual(t, a.expr, low[i].expr, a.uid())
 			default:
 				require.Equal(t, a.expr, low[i].expr, a.uid())
 			}
 		}
 	})
-}
-
-// The fallback rate of each bot rises from 4% to a different level. With a low sensitivity, each rule
-// fires for fewer bots, but still for the worst one.
-func TestSensitivityLowWidensTheTolerance(t *testing.T) {
-	const name, step, healthySteps, incidentSteps = "BotFallbackRateHigh", 10 * time.Minute, 9 * 144, 144
-	var past history
-	for percent := 4; percent <= 40; percent += 2 {
-		labels := fmt.Sprintf(`{job="j",instance="a",bot="%d",channel="web"`, percent)
-		const messages = 10.0 // per step
-		healthy, incident := 0.04*messages, float64(percent)/100*messages
-		past.Load(t, step, fmt.Sprintf(`bot_messages_total%s,sender="bot"} 0+%vx%d`, labels, messages, healthySteps+incidentSteps))
-		past.Load(t, step, fmt.Sprintf("bot_fallbacks_total%s} 0+%vx%d %v+%vx%d",
-			labels, healthy, healthySteps-1, healthy*healthySteps, incident, incidentSteps))
-	}
-	firingBots := func(sensitivity string) []string {
-		bots := map[string]bool{}
-		for _, a := range rulesNamed(t, name, forAllBots(name, "sensitivity: "+sensitivity)) {
-			if a.Labels["baseline"] != "usual" {
-				continue
-			}
-			for _, sample := range past.At(t, a.expr, time.Unix(0, 0).Add((healthySteps+incidentSteps)*step)) {
-				bots[sample.Metric.Get("bot")] = true
-			}
-		}
-		return slices.Sorted(maps.Keys(bots))
-	}
-	normal, low := firingBots("normal"), firingBots("low")
-	require.NotContains(t, normal, "4")
-	require.Contains(t, low, "40")
-	require.Subset(t, normal, low)
-	require.Less(t, len(low), len(normal))
 }
 
 func TestInvalidSensitivityIsAnError(t *testing.T) {
@@ -261,10 +232,9 @@ func TestDisabledAppliesToBothHandoverRateSettings(t *testing.T) {
 	require.Equal(t, fixed, windowsOf(rulesOfShop(rulesNamed(t, name, forShop(key, "disabled: true")))))
 }
 
-// Neither setting is a threshold, so the alert still compares with usual values.
 func TestSeverityAndPendingPeriodApplyToEveryRule(t *testing.T) {
 	forEachAdaptiveAlert(t, func(t *testing.T, name string) {
-		const values = "severity: critical, for: 7m"
+		const values = "severity: critical, sensitivity: normal, for: 7m"
 		untuned := windowsOf(rulesNamed(t, name, "{}"))
 		for override, config := range map[string]string{"": forAllBots(name, values), "shop": forShop(name, values)} {
 			alerts := rulesOfShop(rulesNamed(t, name, config))
@@ -273,19 +243,14 @@ func TestSeverityAndPendingPeriodApplyToEveryRule(t *testing.T) {
 				r := a.prometheusRule(Defaults())
 				require.Equal(t, critical, r.Labels["severity"], a.uid())
 				require.Equal(t, override, r.Labels["override"], a.uid())
-				if a.Incident {
-					require.Empty(t, r.For, "%s must fire together with its first window", a.uid())
-				} else {
-					require.Equal(t, "7m", r.For, a.uid())
-				}
+				require.Equal(t, "7m", r.For, a.uid())
 			}
 		}
 	})
 }
 
-// Prometheus evaluates a group's rules in order. An incident rule that came before one of its windows,
-// or was in another group, would fire too late to inhibit that window.
-func TestSplitGroupsKeepIncidentRulesAfterTheirWindows(t *testing.T) {
+// Two rules that record the same series would conflict.
+func TestOverridesShareTheRecordingRules(t *testing.T) {
 	config := "overrides:\n"
 	for i := range 12 {
 		values := []string{"sensitivity: low", "min_count: 77", "severity: info"}[i%3]
@@ -302,30 +267,15 @@ func TestSplitGroupsKeepIncidentRulesAfterTheirWindows(t *testing.T) {
 	var manifest prometheusRule
 	require.NoError(t, yaml.Unmarshal(files[operatorFile], &manifest))
 
-	type position struct {
-		group string
-		index int
-	}
-	incidents := map[string]position{}
-	subject := func(r rule) string { return r.Alert + " " + r.Labels["override"] }
+	recorded := map[string]bool{}
 	for _, g := range manifest.Spec.Groups {
 		require.LessOrEqual(t, len(g.Rules), maxGroupSize, g.Name)
-		for i, r := range g.Rules {
-			if releasedWindows[r.Alert] != nil && r.Labels["window"] == incidentWindow {
-				incidents[subject(r)] = position{g.Name, i}
+		for _, r := range g.Rules {
+			if series := fmt.Sprint(r.Record, r.Labels); r.Record != "" {
+				require.False(t, recorded[series], series)
+				require.NotContains(t, r.Expr, `bot="`, series)
+				recorded[series] = true
 			}
-		}
-	}
-	require.NotEqual(t, incidents["BotHandoverRateHigh "].group, incidents["BotHandoverRateHigh bot11"].group, "the group must be split")
-	for _, g := range manifest.Spec.Groups {
-		for i, r := range g.Rules {
-			incident, found := incidents[subject(r)]
-			if !found {
-				require.Empty(t, r.Labels["baseline"], "%s has no incident rule", subject(r))
-				continue
-			}
-			require.Equal(t, incident.group, g.Name, "%s, window %s", subject(r), r.Labels["window"])
-			require.LessOrEqual(t, i, incident.index, "%s, window %s", subject(r), r.Labels["window"])
 		}
 	}
 }

@@ -71,7 +71,7 @@ func TestEverySettingHasItsEffect(t *testing.T) {
 		}
 		was := written(before, name)
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(defaults)) {
-			if f.Anonymous || f.Tag.Get("deprecated") != "" {
+			if f.Anonymous || f.Tag.Get("yaml") == "-" || f.Tag.Get("deprecated") != "" {
 				continue
 			}
 			s, cfg := reflect.New(reflect.TypeOf(defaults)).Elem(), Defaults()
@@ -156,11 +156,8 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	require.NoError(t, err)
 	labelSet := map[string]string{"job": "j", "bot": "a & b", "channel": "#1", "instance": "i", "segment": "s"}
 	for _, a := range alerts {
-		if a.Incident {
-			continue
-		}
 		r, g := a.prometheusRule(cfg), a.grafanaRule(cfg)
-		require.Equal(t, r.Expr, g.Data[0].Model["expr"])
+		require.Equal(t, a.expr, g.Data[0].Model["expr"])
 		require.Equal(t, r.Labels, g.Labels)
 		require.Equal(t, cmp.Or(r.For, "0s"), g.For, a.Name)
 		require.Equal(t, r.KeepFiringFor, g.KeepFiringFor, a.Name)

@@ -129,14 +129,14 @@ spec:
             max by (job, bot, channel) (
               ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
               and on (job, bot, channel) (
-                window:bot_baseline:observations{kpi="handover",window="7d"} > 0
+                window:bot_baseline:observations{kpi="handover"} > 0
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
               )
               unless on (job, bot, channel) (
                 window:bot_baseline:deviation{kpi="handover"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
-                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="handover"})
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="handover"}))
                 )
                 / window:bot_baseline:observations{kpi="handover"}
                 < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
@@ -196,27 +196,15 @@ spec:
             and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
           labels:
             kpi: handover
-        # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-        # Windows of less than a week get a margin of 3 standard deviations and 10%.
-        - record: kpi:bot_rate:upper_bound
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (
-              (
-                (
-                  window:bot_baseline:observed{kpi="handover",window="7d"}
-                  / window:bot_baseline:observations{kpi="handover",window="7d"}
-                  or (
-                    window:bot_baseline:observed{kpi="handover"}
-                    + 3 * sqrt(window:bot_baseline:observed{kpi="handover"} + 3)
-                  )
-                  / window:bot_baseline:observations{kpi="handover"} / 0.9
-                )
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
-                or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-              )
-              and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="handover",window="7d"} > 0
+            (
+              window:bot_baseline:observed{kpi="handover"}
+              + 3 * sqrt(window:bot_baseline:observed{kpi="handover"} + 3)
             )
+            / window:bot_baseline:observations{kpi="handover"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
           labels:
             kpi: handover
         # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot's usual rate is near or above that threshold, and then until it is clearly below.
@@ -228,9 +216,13 @@ spec:
               unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
               + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
               >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
-              or kpi:bot_rate:upper_bound{kpi="handover"} > 0.3
-              unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"}
-              > 0.24 * window:bot_baseline:observations{kpi="handover",window="7d"}
+              or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"}
+              < 0.24 * window:bot_baseline:observations{kpi="handover",window="7d"}
+              unless on (job, bot, channel) (
+                window:bot_rate:upper_bound{kpi="handover"} < 0.225
+                or window:bot_rate:upper_bound{kpi="handover",window="7d"} < 0.3
+              )
             )
           for: 10m
           keep_firing_for: 10m
@@ -239,7 +231,10 @@ spec:
             module: handover
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: |-
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))
+              / sum by (job, bot, channel) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0.3
+              and sum by (job, bot, channel) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
               Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h]))
               - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h] offset 1d))
@@ -278,7 +273,7 @@ spec:
           expr: |-
             max by (job, bot, channel) (
               ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"} > 10
+              and on (job, bot, channel) window:bot_baseline:expected{kpi="handover"} > 10
               unless on (job, bot, channel) (
                 window:bot_baseline:observed{kpi="handover"} > window:bot_baseline:expected{kpi="handover"} / 2 + 3
                 and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
@@ -292,7 +287,7 @@ spec:
         - alert: BotHandoverFell
           expr: |-
             group by (job, bot, channel) (
-              window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+              window:bot_baseline:far_below_usual{kpi="handover",window=~"3h|8h|1d|3d|7d"}
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
             )
@@ -305,13 +300,13 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"3h|8h|1d|3d|7d"})
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
             summary: |-
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"3h|8h|1d|3d|7d"})
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-handover.alerts
       interval: 1m
@@ -565,14 +560,14 @@ spec:
             max by (job, bot, channel) (
               ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
               and on (job, bot, channel) (
-                window:bot_baseline:observations{kpi="fallback",window="7d"} > 0
+                window:bot_baseline:observations{kpi="fallback"} > 0
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
               )
               unless on (job, bot, channel) (
                 window:bot_baseline:deviation{kpi="fallback"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
-                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="fallback"})
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="fallback"}))
                 )
                 / window:bot_baseline:observations{kpi="fallback"}
                 < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
@@ -623,27 +618,15 @@ spec:
             and sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
           labels:
             kpi: fallback
-        # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-        # Windows of less than a week get a margin of 3 standard deviations and 10%.
-        - record: kpi:bot_rate:upper_bound
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (
-              (
-                (
-                  window:bot_baseline:observed{kpi="fallback",window="7d"}
-                  / window:bot_baseline:observations{kpi="fallback",window="7d"}
-                  or (
-                    window:bot_baseline:observed{kpi="fallback"}
-                    + 3 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 3)
-                  )
-                  / window:bot_baseline:observations{kpi="fallback"} / 0.9
-                )
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
-                or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
-              )
-              and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback",window="7d"} > 0
+            (
+              window:bot_baseline:observed{kpi="fallback"}
+              + 3 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 3)
             )
+            / window:bot_baseline:observations{kpi="fallback"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
           labels:
             kpi: fallback
         # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
@@ -654,7 +637,12 @@ spec:
               unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
               unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
               < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
-              or kpi:bot_rate:upper_bound{kpi="fallback"} > 0.2
+              or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback"} > 0
+              unless on (job, bot, channel) (
+                window:bot_rate:upper_bound{kpi="fallback"} < 0.15
+                or window:bot_rate:upper_bound{kpi="fallback",window="7d"} < 0.2
+              )
             )
           for: 10m
           keep_firing_for: 10m
@@ -789,14 +777,14 @@ spec:
             max by (job, bot, channel) (
               ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
               and on (job, bot, channel) (
-                window:bot_baseline:observations{kpi="abandonment",window="7d"} > 0
+                window:bot_baseline:observations{kpi="abandonment"} > 0
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
               )
               unless on (job, bot, channel) (
                 window:bot_baseline:deviation{kpi="abandonment"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
-                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="abandonment"})
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="abandonment"}))
                 )
                 / window:bot_baseline:observations{kpi="abandonment"}
                 < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
@@ -853,27 +841,15 @@ spec:
             and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60
           labels:
             kpi: abandonment
-        # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-        # Windows of less than a week get a margin of 3 standard deviations and 10%.
-        - record: kpi:bot_rate:upper_bound
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (
-              (
-                (
-                  window:bot_baseline:observed{kpi="abandonment",window="7d"}
-                  / window:bot_baseline:observations{kpi="abandonment",window="7d"}
-                  or (
-                    window:bot_baseline:observed{kpi="abandonment"}
-                    + 3 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 3)
-                  )
-                  / window:bot_baseline:observations{kpi="abandonment"} / 0.9
-                )
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
-                or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
-              )
-              and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment",window="7d"} > 0
+            (
+              window:bot_baseline:observed{kpi="abandonment"}
+              + 3 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 3)
             )
+            / window:bot_baseline:observations{kpi="abandonment"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
           labels:
             kpi: abandonment
         # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
@@ -882,7 +858,12 @@ spec:
             group by (job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="abandonment"}
               unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-              or kpi:bot_rate:upper_bound{kpi="abandonment"} > 0.3
+              or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment"} > 0
+              unless on (job, bot, channel) (
+                window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
+                or window:bot_rate:upper_bound{kpi="abandonment",window="7d"} < 0.3
+              )
             )
           for: 15m
           keep_firing_for: 10m
@@ -971,7 +952,7 @@ spec:
             )
           labels:
             kpi: segment_outcome
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 7 for small samples)
         # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
         - record: window:bot_baseline:deviation
           expr: |-
@@ -980,7 +961,7 @@ spec:
               - window:bot_baseline:expected{kpi="segment_outcome"}
             )
             / (
-              3 + sqrt(
+              7 + sqrt(
                 4 ^ 2 * window:bot_baseline:variance{kpi="segment_outcome"}
                 + window:bot_baseline:tolerance{kpi="segment_outcome"} ^ 2
               )
@@ -1026,7 +1007,7 @@ spec:
             max by (job, bot, channel, segment, outcome) (
               ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
               and on (job, bot, channel, segment, outcome) (
-                window:bot_baseline:observations{kpi="segment_outcome",window="7d"} > 0
+                window:bot_baseline:observations{kpi="segment_outcome"} > 0
                 and on (job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
               )
               unless on (job, bot, channel, segment, outcome) (
@@ -1034,7 +1015,7 @@ spec:
                 and (
                   window:bot_baseline:observed{kpi="segment_outcome"}
                   - window:bot_baseline:expected{kpi="segment_outcome"}
-                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="segment_outcome"})
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="segment_outcome"}))
                 )
                 / window:bot_baseline:observations{kpi="segment_outcome"}
                 < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
@@ -1199,7 +1180,7 @@ spec:
             max by (job, bot, channel) (
               ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
               and on (job, bot, channel) (
-                window:bot_baseline:observations{kpi="negative_feedback",window="7d"} > 0
+                window:bot_baseline:observations{kpi="negative_feedback"} > 0
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
               )
               unless on (job, bot, channel) (
@@ -1207,7 +1188,7 @@ spec:
                 and (
                   window:bot_baseline:observed{kpi="negative_feedback"}
                   - window:bot_baseline:expected{kpi="negative_feedback"}
-                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="negative_feedback"})
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="negative_feedback"}))
                 )
                 / window:bot_baseline:observations{kpi="negative_feedback"}
                 < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
@@ -1261,27 +1242,15 @@ spec:
             and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
           labels:
             kpi: negative_feedback
-        # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-        # Windows of less than a week get a margin of 3 standard deviations and 10%.
-        - record: kpi:bot_rate:upper_bound
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (
-              (
-                (
-                  window:bot_baseline:observed{kpi="negative_feedback",window="7d"}
-                  / window:bot_baseline:observations{kpi="negative_feedback",window="7d"}
-                  or (
-                    window:bot_baseline:observed{kpi="negative_feedback"}
-                    + 3 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 3)
-                  )
-                  / window:bot_baseline:observations{kpi="negative_feedback"} / 0.9
-                )
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
-                or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-              )
-              and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback",window="7d"} > 0
+            (
+              window:bot_baseline:observed{kpi="negative_feedback"}
+              + 3 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 3)
             )
+            / window:bot_baseline:observations{kpi="negative_feedback"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
           labels:
             kpi: negative_feedback
         # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
@@ -1292,7 +1261,12 @@ spec:
               unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
               unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
               < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
-              or kpi:bot_rate:upper_bound{kpi="negative_feedback"} > 0.4
+              or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
+              unless on (job, bot, channel) (
+                window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
+                or window:bot_rate:upper_bound{kpi="negative_feedback",window="7d"} < 0.4
+              )
             )
           for: 30m
           keep_firing_for: 10m
@@ -1308,12 +1282,28 @@ spec:
     - name: bot-satisfaction.alerts
       interval: 1m
       rules:
-        # Fires if the average CSAT rating in the last 7d is below 3.5.
+        # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
         - alert: BotCSATLow
           expr: |-
             sum by (job, bot, channel) (increase(bot_csat_score_sum[7d]))
-            / sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) < 3.5
-            and sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50
+            / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
+            and (
+              sum by (job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
+              or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+              / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+              + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5
+            )
+            unless on (job, bot, channel) (
+              count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
+              or count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+              unless on (job, bot, channel) sum by (job, bot, channel) (increase(bot_csat_score_sum[1d:1h]))
+              / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d:1h])) >= 1)
+              + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[1d:1h]))) < 3.5
+            )
+            or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+            / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+            < 3.5 + clamp(3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))), 0.05, 0.3)
+            and on (job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -1323,7 +1313,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5, below the threshold of 3.5.'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
         # Fires if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before.
         - alert: BotCSATDropped
           expr: |-
@@ -1477,15 +1467,12 @@ spec:
           expr: |-
             max by (job, bot, channel) (
               ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) (
-                window:bot_baseline:observations{kpi="csat",window="7d"} > 0
-                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
-              )
+              and on (job, bot, channel) (window:bot_baseline:observations{kpi="csat"} > 0 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d]))
               unless on (job, bot, channel) (
                 window:bot_baseline:deviation{kpi="csat"} < 0.5
                 and (
                   window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
-                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="csat"})
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="csat"}))
                 )
                 / window:bot_baseline:observations{kpi="csat"}
                 < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
@@ -1527,15 +1514,28 @@ spec:
     - name: bot-traffic.alerts
       interval: 1m
       rules:
-        # Fires if there were no user messages in the last 8m.
+        # Fires if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
-            (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
-            and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h]))[6h:1h]) > 1500
-            or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 500
-            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 1500)
+            (
+              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
+              and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 1500
+              or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 500
+              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 1500
+            )
+            unless (
+              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 250
+              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 8m)) < 500
+            )
             unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
-            and on (job) max by (job) (bot_exporter_ready) == 1
+            unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
+            > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 6m)
+            and on (job) bot_exporter_ready == 1
+            and on (job) bot_exporter_ready offset 6m == 1
+            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
+            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"})
+            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[18m])) > 0
+            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1546,16 +1546,29 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
-        # Fires if there were no user messages in the last 50m.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
+        # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
-            (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
-            and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h]))[6h:1h]) > 150
-            or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 50
-            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 150)
+            (
+              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
+              and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 150
+              or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 50
+              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 150
+            )
+            unless (
+              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 25
+              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 50m)) < 50
+            )
             unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
-            and on (job) max by (job) (bot_exporter_ready) == 1
+            unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
+            > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 48m)
+            and on (job) bot_exporter_ready == 1
+            and on (job) bot_exporter_ready offset 48m == 1
+            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
+            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"})
+            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h])) > 0
+            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1566,15 +1579,24 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
-        # Fires if there were no user messages in the last 3h.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
+        # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
-            (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 15
-            or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 15
-            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 15)
+            (
+              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 15
+              or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 15
+              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 15
+            )
             unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
-            and on (job) max by (job) (bot_exporter_ready) == 1
+            unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
+            > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 178m)
+            and on (job) bot_exporter_ready == 1
+            and on (job) bot_exporter_ready offset 178m == 1
+            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
+            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"})
+            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[70m])) > 0
+            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1585,14 +1607,25 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
-        # Fires if there were no user messages in the last 3d.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
+        # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
-            count_over_time((sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0)[5d:1d]) >= 3
+            count_over_time(
+              (
+                sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
+                unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0
+              )[5d:1d]
+            ) >= 3
             unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[3d])) > 0
-            and on (job) max by (job) (bot_exporter_ready) == 1
+            unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
+            > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 4318m)
+            and on (job) bot_exporter_ready == 1
+            and on (job) bot_exporter_ready offset 4318m == 1
+            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
+            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"})
+            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[70m])) > 0
+            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1603,7 +1636,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days, although it got messages on {{ $value }} of the same weekdays a week earlier.'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more{{ if gt $value 1.0 }}, although it got messages on {{ $value }} of the same weekdays a week earlier{{ end }}.'
     - name: bot-llm.alerts.llm_errors
       interval: 1m
       rules:
@@ -1727,14 +1760,14 @@ spec:
             max by (job, bot, channel) (
               ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
               and on (job, bot, channel) (
-                window:bot_baseline:observations{kpi="llm_errors",window="7d"} > 0
+                window:bot_baseline:observations{kpi="llm_errors"} > 0
                 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
               )
               unless on (job, bot, channel) (
                 window:bot_baseline:deviation{kpi="llm_errors"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"}
-                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="llm_errors"})
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="llm_errors"}))
                 )
                 / window:bot_baseline:observations{kpi="llm_errors"}
                 < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
@@ -1798,27 +1831,15 @@ spec:
             and sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
           labels:
             kpi: llm_errors
-        # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-        # Windows of less than a week get a margin of 3 standard deviations and 10%.
-        - record: kpi:bot_rate:upper_bound
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel) (
-              (
-                (
-                  window:bot_baseline:observed{kpi="llm_errors",window="7d"}
-                  / window:bot_baseline:observations{kpi="llm_errors",window="7d"}
-                  or (
-                    window:bot_baseline:observed{kpi="llm_errors"}
-                    + 3 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 3)
-                  )
-                  / window:bot_baseline:observations{kpi="llm_errors"} / 0.9
-                )
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
-                or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
-              )
-              and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors",window="7d"} > 0
+            (
+              window:bot_baseline:observed{kpi="llm_errors"}
+              + 3 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 3)
             )
+            / window:bot_baseline:observations{kpi="llm_errors"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
           labels:
             kpi: llm_errors
         # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
@@ -1827,7 +1848,12 @@ spec:
             group by (job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
               unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-              or kpi:bot_rate:upper_bound{kpi="llm_errors"} > 0.1
+              or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors"} > 0
+              unless on (job, bot, channel) (
+                window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
+                or window:bot_rate:upper_bound{kpi="llm_errors",window="7d"} < 0.1
+              )
             )
           for: 5m
           keep_firing_for: 10m
@@ -1836,7 +1862,10 @@ spec:
             module: llm
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: |-
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[15m]))
+              / sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m])) > 0.1
+              and sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m])) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
               A high percentage of the bot's LLM calls fail.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m]))
               - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m] offset 1d))
@@ -1993,14 +2022,14 @@ spec:
             max by (job, bot, channel, tool) (
               ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
               and on (job, bot, channel, tool) (
-                window:bot_baseline:observations{kpi="tool_errors",window="7d"} > 0
+                window:bot_baseline:observations{kpi="tool_errors"} > 0
                 and on (job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
               )
               unless on (job, bot, channel, tool) (
                 window:bot_baseline:deviation{kpi="tool_errors"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
-                  + 5.5 * sqrt(window:bot_baseline:variance{kpi="tool_errors"})
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="tool_errors"}))
                 )
                 / window:bot_baseline:observations{kpi="tool_errors"}
                 < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
@@ -2050,27 +2079,15 @@ spec:
             and sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40
           labels:
             kpi: tool_errors
-        # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-        # Windows of less than a week get a margin of 3 standard deviations and 10%.
-        - record: kpi:bot_rate:upper_bound
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
           expr: |-
-            min by (job, bot, channel, tool) (
-              (
-                (
-                  window:bot_baseline:observed{kpi="tool_errors",window="7d"}
-                  / window:bot_baseline:observations{kpi="tool_errors",window="7d"}
-                  or (
-                    window:bot_baseline:observed{kpi="tool_errors"}
-                    + 3 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 3)
-                  )
-                  / window:bot_baseline:observations{kpi="tool_errors"} / 0.9
-                )
-                and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
-                or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
-              )
-              and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors",window="7d"} > 0
+            (
+              window:bot_baseline:observed{kpi="tool_errors"}
+              + 3 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 3)
             )
+            / window:bot_baseline:observations{kpi="tool_errors"}
+            and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
           labels:
             kpi: tool_errors
         # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is clearly below.
@@ -2079,7 +2096,12 @@ spec:
             group by (job, bot, channel, tool) (
               kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
               unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-              or kpi:bot_rate:upper_bound{kpi="tool_errors"} > 0.2
+              or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors"} > 0
+              unless on (job, bot, channel, tool) (
+                window:bot_rate:upper_bound{kpi="tool_errors"} < 0.15
+                or window:bot_rate:upper_bound{kpi="tool_errors",window="7d"} < 0.2
+              )
             )
           for: 10m
           keep_firing_for: 10m
@@ -2100,7 +2122,8 @@ spec:
           expr: |-
             sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
             / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
-            > 2 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+            > 2 * (sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+            or 0 * sum by (job, bot, channel) (bot_guardrail_checks_total))
             / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
             unless 12 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
             < sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
@@ -2117,16 +2140,33 @@ spec:
             description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points. To find out what the affected chats have in common, run: bot-exporter why BotBlocksAboveLastWeek{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
-        # Fires if the average of the n scores in the last 1d is more than √(0.01 + 3.5/n) above or below the average in the 7d before.
+        # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
         - alert: BotEvaluationScoreDropped
           expr: |-
             sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
             / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-            and abs(sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-            / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-            - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
-            / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50))
-            > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
+            and (
+              abs(
+                sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
+                / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
+                - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
+                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50)
+              )
+              > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
+              or sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+              - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[4d:1h]))
+              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[4d:1h])) >= 50) > 0.1
+              and sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+              - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
+              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 50) > 0.1
+              or sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+              - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
+              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 1) > 0.05
+              and on (job, bot, channel, evaluator) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+            )
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -2134,7 +2174,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'The alert compares the last day with the previous 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently. To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently. To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} changed by more than 0.1, to {{ $value | printf "%.2f" }}.'
     - name: bot-stream.alerts

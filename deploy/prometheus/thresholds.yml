@@ -42,6 +42,7 @@ rules:
       min_count: 200 # Minimum sample size, both in the window and in the previous week.
     # Users ask for a human agent far less often than usual. The handover feature may be broken.
     # Fires as warning if the chat handover rate is clearly below 33% of its usual value, and then until it is above half of that value.
+    # Fires as warning if you have changed a threshold or window, and the percentage of chats with a handover request in the last 2h is unusually low. It must be below 33% of the rate at the same time yesterday. If last week's data exists, the rate must also be below 33% of the rate at the same time last week. At least 20 chats must have had a handover request in the same period yesterday. Yesterday's rate must also predict at least 20 such chats today.
     BotHandoverFell:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -149,7 +150,7 @@ rules:
       min_count: 100 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # The average rating in customer satisfaction (CSAT) surveys is low.
-    # Fires as warning if the average CSAT rating in the last 7d is below 3.5. That period must have at least 50 ratings.
+    # Fires as warning if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that. The period must have at least 50 ratings.
     BotCSATLow:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -181,10 +182,10 @@ rules:
       factor: 0.5 # Threshold, as a fraction of the previous period's rate.
       min_count: 100 # Minimum number of surveys shown in each of the two periods.
     # The bot receives no user messages at a time when it usually receives some.
-    # Fires as critical if there were no user messages in the last 8m. At this time yesterday or last week, the bot must have received more than 500 messages per hour. The bot must also have had traffic earlier in the day.
-    # Fires as critical if there were no user messages in the last 50m. At this time yesterday or last week, the bot must have received more than 50 messages per hour. The bot must also have had traffic earlier in the day.
-    # Fires as warning if there were no user messages in the last 3h. At this time yesterday or last week, the bot must have received more than 15 messages per hour.
-    # Fires as warning if there were no user messages in the last 3d. On the same weekdays a week earlier, the bot must have received more than 4 messages per day.
+    # Fires as critical if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d. At this time yesterday or last week, the bot must have received more than 500 messages per hour. The bot must also have had traffic earlier in the day. If it had less than half that rate at this time two weeks ago, it must have reached the rate in the hour before the silence.
+    # Fires as critical if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d. At this time yesterday or last week, the bot must have received more than 50 messages per hour. The bot must also have had traffic earlier in the day. If it had less than half that rate at this time two weeks ago, it must have reached the rate in the hour before the silence.
+    # Fires as warning if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d. At this time yesterday or last week, the bot must have received more than 15 messages per hour.
+    # Fires as warning if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d. On the same weekdays a week earlier, the bot must have received more than 4 messages per day.
     BotTrafficStopped:
       disabled: false # Set to true to turn the alert off.
       severity: critical # One of critical, warning or info.
@@ -198,7 +199,7 @@ rules:
       quiet_window: 3d # Like window, in days, for bots with few chats. Fires with the next lower severity.
       quiet_above: 4 # A day counts toward quiet_window if it had more messages than this a week earlier.
       low_volume: 100 # Deprecated since 0.2.0 and has no effect.
-      weeks: 2 # Deprecated since 0.2.0 and has no effect. The alert looks back one week at most.
+      weeks: 2 # Deprecated since 0.2.0 and has no effect. The alert looks back two weeks at most.
       mute_days: [] # Dates on which the alert does not fire, such as 2026-04-06, or 12-25 for every year.
       time_zone: UTC # IANA time zone for mute_days, such as Europe/Rome.
     # A high percentage of the bot's LLM calls fail.
@@ -248,7 +249,7 @@ rules:
       points: 0.05 # Margin added to the threshold, from 0 to 1 (0.05 means 5 percentage points).
       min_count: 100 # Minimum sample size, both in the window and in the previous week.
     # An evaluator (a person or program that scores the bot's responses) gives clearly different scores than in the previous period.
-    # Fires as warning if the average of the n scores in the last 1d is more than √(0.01 + 3.5/n) above or below the average in the 7d before. Each period must have at least 50 scores.
+    # Fires as warning if the average score has changed sharply in the last 1d, or has been lower for 4d. A change is sharp if the average of n scores is more than √(0.01 + 3.5/n) above or below the average in the 7d before. Otherwise, the averages of the last 1d and 4d must both be more than 0.1 lower than in the 7d before those 4d. Each period must have at least 50 scores.
     # Fires as warning if the sensitivity of BotEvaluationScoreDropped is off and the average score in the last 1d is more than 0.1 lower than in the 7d before. Each period must have at least 50 scores.
     BotEvaluationScoreDropped:
       disabled: false # Set to true to turn the alert off.

@@ -35,16 +35,21 @@ func TestRandomBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
 
 // These bots meet all targets, so every rule counts.
 func TestTypicalBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
-	newHealthyBot := func(number int) healthyBot {
-		b := newBot(0, trafficLevels[number], threeMonths)
-		b.shares = func(s source, minute int, deviation float64) []float64 {
-			return s.sharesWith(dailyFactor(deviation) * rateCurve(minute))
+	const count = 8
+	for _, level := range trafficLevels {
+		newHealthyBot := func(number int) healthyBot {
+			b := newBot(number, level, threeMonths)
+			b.shares = func(s source, minute int, deviation float64) []float64 {
+				return s.sharesWith(dailyFactor(deviation) * rateCurve(minute))
+			}
+			return healthyBot{b, slices.Concat(botSources, segments), fmt.Sprint(level, " chats a day")}
 		}
-		return healthyBot{b, slices.Concat(botSources, segments), fmt.Sprint(b.chatsPerDay, " chats a day")}
+		t.Run(fmt.Sprint(level), func(t *testing.T) {
+			countFalseAlarms(t, count, newHealthyBot, func(learned, other float64) {
+				assert.LessOrEqual(t, learned+other, 1.0, "false alarms per bot")
+			})
+		})
 	}
-	countFalseAlarms(t, len(trafficLevels), newHealthyBot, func(learned, other float64) {
-		assert.LessOrEqual(t, learned+other, 1.0, "false alarms per bot")
-	})
 }
 
 // countFalseAlarms runs a subtest for each bot. If all of them have run, it passes the averages per bot to check.

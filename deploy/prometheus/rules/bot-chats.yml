@@ -191,14 +191,14 @@ groups:
           max by (job, bot, channel) (
             ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
             and on (job, bot, channel) (
-              window:bot_baseline:observations{kpi="fallback",window="7d"} > 0
+              window:bot_baseline:observations{kpi="fallback"} > 0
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
             )
             unless on (job, bot, channel) (
               window:bot_baseline:deviation{kpi="fallback"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
-                + 5.5 * sqrt(window:bot_baseline:variance{kpi="fallback"})
+                + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="fallback"}))
               )
               / window:bot_baseline:observations{kpi="fallback"}
               < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
@@ -249,27 +249,15 @@ groups:
           and sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
         labels:
           kpi: fallback
-      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-      # Windows of less than a week get a margin of 3 standard deviations and 10%.
-      - record: kpi:bot_rate:upper_bound
+      # The highest plausible rate in each window since the fixed threshold began to fire.
+      - record: window:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (
-            (
-              (
-                window:bot_baseline:observed{kpi="fallback",window="7d"}
-                / window:bot_baseline:observations{kpi="fallback",window="7d"}
-                or (
-                  window:bot_baseline:observed{kpi="fallback"}
-                  + 3 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 3)
-                )
-                / window:bot_baseline:observations{kpi="fallback"} / 0.9
-              )
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
-              or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
-            )
-            and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback",window="7d"} > 0
+          (
+            window:bot_baseline:observed{kpi="fallback"}
+            + 3 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 3)
           )
+          / window:bot_baseline:observations{kpi="fallback"}
+          and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
         labels:
           kpi: fallback
       # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
@@ -280,7 +268,12 @@ groups:
             unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
             unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
             < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
-            or kpi:bot_rate:upper_bound{kpi="fallback"} > 0.2
+            or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback"} > 0
+            unless on (job, bot, channel) (
+              window:bot_rate:upper_bound{kpi="fallback"} < 0.15
+              or window:bot_rate:upper_bound{kpi="fallback",window="7d"} < 0.2
+            )
           )
         for: 10m
         keep_firing_for: 10m
@@ -415,14 +408,14 @@ groups:
           max by (job, bot, channel) (
             ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
             and on (job, bot, channel) (
-              window:bot_baseline:observations{kpi="abandonment",window="7d"} > 0
+              window:bot_baseline:observations{kpi="abandonment"} > 0
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
             )
             unless on (job, bot, channel) (
               window:bot_baseline:deviation{kpi="abandonment"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
-                + 5.5 * sqrt(window:bot_baseline:variance{kpi="abandonment"})
+                + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="abandonment"}))
               )
               / window:bot_baseline:observations{kpi="abandonment"}
               < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
@@ -479,27 +472,15 @@ groups:
           and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60
         labels:
           kpi: abandonment
-      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-      # Windows of less than a week get a margin of 3 standard deviations and 10%.
-      - record: kpi:bot_rate:upper_bound
+      # The highest plausible rate in each window since the fixed threshold began to fire.
+      - record: window:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (
-            (
-              (
-                window:bot_baseline:observed{kpi="abandonment",window="7d"}
-                / window:bot_baseline:observations{kpi="abandonment",window="7d"}
-                or (
-                  window:bot_baseline:observed{kpi="abandonment"}
-                  + 3 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 3)
-                )
-                / window:bot_baseline:observations{kpi="abandonment"} / 0.9
-              )
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
-              or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
-            )
-            and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment",window="7d"} > 0
+          (
+            window:bot_baseline:observed{kpi="abandonment"}
+            + 3 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 3)
           )
+          / window:bot_baseline:observations{kpi="abandonment"}
+          and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
         labels:
           kpi: abandonment
       # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
@@ -508,7 +489,12 @@ groups:
           group by (job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="abandonment"}
             unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-            or kpi:bot_rate:upper_bound{kpi="abandonment"} > 0.3
+            or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment"} > 0
+            unless on (job, bot, channel) (
+              window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
+              or window:bot_rate:upper_bound{kpi="abandonment",window="7d"} < 0.3
+            )
           )
         for: 15m
         keep_firing_for: 10m

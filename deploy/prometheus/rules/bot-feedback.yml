@@ -128,7 +128,7 @@ groups:
           max by (job, bot, channel) (
             ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
             and on (job, bot, channel) (
-              window:bot_baseline:observations{kpi="negative_feedback",window="7d"} > 0
+              window:bot_baseline:observations{kpi="negative_feedback"} > 0
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
             )
             unless on (job, bot, channel) (
@@ -136,7 +136,7 @@ groups:
               and (
                 window:bot_baseline:observed{kpi="negative_feedback"}
                 - window:bot_baseline:expected{kpi="negative_feedback"}
-                + 5.5 * sqrt(window:bot_baseline:variance{kpi="negative_feedback"})
+                + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="negative_feedback"}))
               )
               / window:bot_baseline:observations{kpi="negative_feedback"}
               < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
@@ -190,27 +190,15 @@ groups:
           and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
         labels:
           kpi: negative_feedback
-      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-      # Windows of less than a week get a margin of 3 standard deviations and 10%.
-      - record: kpi:bot_rate:upper_bound
+      # The highest plausible rate in each window since the fixed threshold began to fire.
+      - record: window:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (
-            (
-              (
-                window:bot_baseline:observed{kpi="negative_feedback",window="7d"}
-                / window:bot_baseline:observations{kpi="negative_feedback",window="7d"}
-                or (
-                  window:bot_baseline:observed{kpi="negative_feedback"}
-                  + 3 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 3)
-                )
-                / window:bot_baseline:observations{kpi="negative_feedback"} / 0.9
-              )
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
-              or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-            )
-            and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback",window="7d"} > 0
+          (
+            window:bot_baseline:observed{kpi="negative_feedback"}
+            + 3 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 3)
           )
+          / window:bot_baseline:observations{kpi="negative_feedback"}
+          and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
         labels:
           kpi: negative_feedback
       # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
@@ -221,7 +209,12 @@ groups:
             unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
             unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
             < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
-            or kpi:bot_rate:upper_bound{kpi="negative_feedback"} > 0.4
+            or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
+            unless on (job, bot, channel) (
+              window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
+              or window:bot_rate:upper_bound{kpi="negative_feedback",window="7d"} < 0.4
+            )
           )
         for: 30m
         keep_firing_for: 10m

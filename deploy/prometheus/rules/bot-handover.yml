@@ -122,14 +122,14 @@ groups:
           max by (job, bot, channel) (
             ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
             and on (job, bot, channel) (
-              window:bot_baseline:observations{kpi="handover",window="7d"} > 0
+              window:bot_baseline:observations{kpi="handover"} > 0
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
             )
             unless on (job, bot, channel) (
               window:bot_baseline:deviation{kpi="handover"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
-                + 5.5 * sqrt(window:bot_baseline:variance{kpi="handover"})
+                + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="handover"}))
               )
               / window:bot_baseline:observations{kpi="handover"}
               < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
@@ -189,27 +189,15 @@ groups:
           and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
         labels:
           kpi: handover
-      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-      # Windows of less than a week get a margin of 3 standard deviations and 10%.
-      - record: kpi:bot_rate:upper_bound
+      # The highest plausible rate in each window since the fixed threshold began to fire.
+      - record: window:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (
-            (
-              (
-                window:bot_baseline:observed{kpi="handover",window="7d"}
-                / window:bot_baseline:observations{kpi="handover",window="7d"}
-                or (
-                  window:bot_baseline:observed{kpi="handover"}
-                  + 3 * sqrt(window:bot_baseline:observed{kpi="handover"} + 3)
-                )
-                / window:bot_baseline:observations{kpi="handover"} / 0.9
-              )
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
-              or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-            )
-            and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) window:bot_baseline:observations{kpi="handover",window="7d"} > 0
+          (
+            window:bot_baseline:observed{kpi="handover"}
+            + 3 * sqrt(window:bot_baseline:observed{kpi="handover"} + 3)
           )
+          / window:bot_baseline:observations{kpi="handover"}
+          and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
         labels:
           kpi: handover
       # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot's usual rate is near or above that threshold, and then until it is clearly below.
@@ -221,9 +209,13 @@ groups:
             unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
             + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
             >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
-            or kpi:bot_rate:upper_bound{kpi="handover"} > 0.3
-            unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"}
-            > 0.24 * window:bot_baseline:observations{kpi="handover",window="7d"}
+            or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"}
+            < 0.24 * window:bot_baseline:observations{kpi="handover",window="7d"}
+            unless on (job, bot, channel) (
+              window:bot_rate:upper_bound{kpi="handover"} < 0.225
+              or window:bot_rate:upper_bound{kpi="handover",window="7d"} < 0.3
+            )
           )
         for: 10m
         keep_firing_for: 10m
@@ -232,7 +224,10 @@ groups:
           module: handover
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: |-
+            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))
+            / sum by (job, bot, channel) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0.3
+            and sum by (job, bot, channel) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
             Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h]))
             - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h] offset 1d))
@@ -271,7 +266,7 @@ groups:
         expr: |-
           max by (job, bot, channel) (
             ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"} > 10
+            and on (job, bot, channel) window:bot_baseline:expected{kpi="handover"} > 10
             unless on (job, bot, channel) (
               window:bot_baseline:observed{kpi="handover"} > window:bot_baseline:expected{kpi="handover"} / 2 + 3
               and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
@@ -285,7 +280,7 @@ groups:
       - alert: BotHandoverFell
         expr: |-
           group by (job, bot, channel) (
-            window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+            window:bot_baseline:far_below_usual{kpi="handover",window=~"3h|8h|1d|3d|7d"}
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
           )
@@ -298,13 +293,13 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"3h|8h|1d|3d|7d"})
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
           summary: |-
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"3h|8h|1d|3d|7d"})
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
   - name: bot-handover.alerts
     interval: 1m

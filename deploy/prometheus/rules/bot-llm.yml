@@ -123,14 +123,14 @@ groups:
           max by (job, bot, channel) (
             ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
             and on (job, bot, channel) (
-              window:bot_baseline:observations{kpi="llm_errors",window="7d"} > 0
+              window:bot_baseline:observations{kpi="llm_errors"} > 0
               and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
             )
             unless on (job, bot, channel) (
               window:bot_baseline:deviation{kpi="llm_errors"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"}
-                + 5.5 * sqrt(window:bot_baseline:variance{kpi="llm_errors"})
+                + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="llm_errors"}))
               )
               / window:bot_baseline:observations{kpi="llm_errors"}
               < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
@@ -194,27 +194,15 @@ groups:
           and sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
         labels:
           kpi: llm_errors
-      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-      # Windows of less than a week get a margin of 3 standard deviations and 10%.
-      - record: kpi:bot_rate:upper_bound
+      # The highest plausible rate in each window since the fixed threshold began to fire.
+      - record: window:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel) (
-            (
-              (
-                window:bot_baseline:observed{kpi="llm_errors",window="7d"}
-                / window:bot_baseline:observations{kpi="llm_errors",window="7d"}
-                or (
-                  window:bot_baseline:observed{kpi="llm_errors"}
-                  + 3 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 3)
-                )
-                / window:bot_baseline:observations{kpi="llm_errors"} / 0.9
-              )
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
-              or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
-            )
-            and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors",window="7d"} > 0
+          (
+            window:bot_baseline:observed{kpi="llm_errors"}
+            + 3 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 3)
           )
+          / window:bot_baseline:observations{kpi="llm_errors"}
+          and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
         labels:
           kpi: llm_errors
       # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
@@ -223,7 +211,12 @@ groups:
           group by (job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
             unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
-            or kpi:bot_rate:upper_bound{kpi="llm_errors"} > 0.1
+            or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors"} > 0
+            unless on (job, bot, channel) (
+              window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
+              or window:bot_rate:upper_bound{kpi="llm_errors",window="7d"} < 0.1
+            )
           )
         for: 5m
         keep_firing_for: 10m
@@ -232,7 +225,10 @@ groups:
           module: llm
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: |-
+            http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[15m]))
+            / sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m])) > 0.1
+            and sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m])) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
             A high percentage of the bot's LLM calls fail.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m]))
             - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m] offset 1d))

@@ -3,12 +3,28 @@ groups:
   - name: bot-satisfaction.alerts
     interval: 1m
     rules:
-      # Fires if the average CSAT rating in the last 7d is below 3.5.
+      # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
       - alert: BotCSATLow
         expr: |-
           sum by (job, bot, channel) (increase(bot_csat_score_sum[7d]))
-          / sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) < 3.5
-          and sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50
+          / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
+          and (
+            sum by (job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
+            or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+            / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+            + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5
+          )
+          unless on (job, bot, channel) (
+            count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
+            or count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+            unless on (job, bot, channel) sum by (job, bot, channel) (increase(bot_csat_score_sum[1d:1h]))
+            / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d:1h])) >= 1)
+            + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[1d:1h]))) < 3.5
+          )
+          or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+          / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+          < 3.5 + clamp(3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))), 0.05, 0.3)
+          and on (job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
         for: 1h
         keep_firing_for: 10m
         labels:
@@ -18,7 +34,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5, below the threshold of 3.5.'
+          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
       # Fires if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before.
       - alert: BotCSATDropped
         expr: |-
@@ -172,15 +188,12 @@ groups:
         expr: |-
           max by (job, bot, channel) (
             ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) (
-              window:bot_baseline:observations{kpi="csat",window="7d"} > 0
-              and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
-            )
+            and on (job, bot, channel) (window:bot_baseline:observations{kpi="csat"} > 0 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d]))
             unless on (job, bot, channel) (
               window:bot_baseline:deviation{kpi="csat"} < 0.5
               and (
                 window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
-                + 5.5 * sqrt(window:bot_baseline:variance{kpi="csat"})
+                + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="csat"}))
               )
               / window:bot_baseline:observations{kpi="csat"}
               < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])

@@ -73,7 +73,7 @@ groups:
           )
         labels:
           kpi: segment_outcome
-      # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+      # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 7 for small samples)
       # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
       - record: window:bot_baseline:deviation
         expr: |-
@@ -82,7 +82,7 @@ groups:
             - window:bot_baseline:expected{kpi="segment_outcome"}
           )
           / (
-            3 + sqrt(
+            7 + sqrt(
               4 ^ 2 * window:bot_baseline:variance{kpi="segment_outcome"}
               + window:bot_baseline:tolerance{kpi="segment_outcome"} ^ 2
             )
@@ -128,7 +128,7 @@ groups:
           max by (job, bot, channel, segment, outcome) (
             ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
             and on (job, bot, channel, segment, outcome) (
-              window:bot_baseline:observations{kpi="segment_outcome",window="7d"} > 0
+              window:bot_baseline:observations{kpi="segment_outcome"} > 0
               and on (job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
             )
             unless on (job, bot, channel, segment, outcome) (
@@ -136,7 +136,7 @@ groups:
               and (
                 window:bot_baseline:observed{kpi="segment_outcome"}
                 - window:bot_baseline:expected{kpi="segment_outcome"}
-                + 5.5 * sqrt(window:bot_baseline:variance{kpi="segment_outcome"})
+                + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="segment_outcome"}))
               )
               / window:bot_baseline:observations{kpi="segment_outcome"}
               < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])

@@ -123,14 +123,14 @@ groups:
           max by (job, bot, channel, tool) (
             ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
             and on (job, bot, channel, tool) (
-              window:bot_baseline:observations{kpi="tool_errors",window="7d"} > 0
+              window:bot_baseline:observations{kpi="tool_errors"} > 0
               and on (job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
             )
             unless on (job, bot, channel, tool) (
               window:bot_baseline:deviation{kpi="tool_errors"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
-                + 5.5 * sqrt(window:bot_baseline:variance{kpi="tool_errors"})
+                + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="tool_errors"}))
               )
               / window:bot_baseline:observations{kpi="tool_errors"}
               < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
@@ -180,27 +180,15 @@ groups:
           and sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40
         labels:
           kpi: tool_errors
-      # While the fixed threshold fires, the highest plausible rate according to the windows since then. It starts at 1.
-      # Windows of less than a week get a margin of 3 standard deviations and 10%.
-      - record: kpi:bot_rate:upper_bound
+      # The highest plausible rate in each window since the fixed threshold began to fire.
+      - record: window:bot_rate:upper_bound
         expr: |-
-          min by (job, bot, channel, tool) (
-            (
-              (
-                window:bot_baseline:observed{kpi="tool_errors",window="7d"}
-                / window:bot_baseline:observations{kpi="tool_errors",window="7d"}
-                or (
-                  window:bot_baseline:observed{kpi="tool_errors"}
-                  + 3 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 3)
-                )
-                / window:bot_baseline:observations{kpi="tool_errors"} / 0.9
-              )
-              and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
-              or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
-            )
-            and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors",window="7d"} > 0
+          (
+            window:bot_baseline:observed{kpi="tool_errors"}
+            + 3 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 3)
           )
+          / window:bot_baseline:observations{kpi="tool_errors"}
+          and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
         labels:
           kpi: tool_errors
       # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is clearly below.
@@ -209,7 +197,12 @@ groups:
           group by (job, bot, channel, tool) (
             kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
             unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-            or kpi:bot_rate:upper_bound{kpi="tool_errors"} > 0.2
+            or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
+            and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors"} > 0
+            unless on (job, bot, channel, tool) (
+              window:bot_rate:upper_bound{kpi="tool_errors"} < 0.15
+              or window:bot_rate:upper_bound{kpi="tool_errors",window="7d"} < 0.2
+            )
           )
         for: 10m
         keep_firing_for: 10m

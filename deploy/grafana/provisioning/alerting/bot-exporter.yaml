@@ -230,12 +230,7 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
                 + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
@@ -1226,60 +1221,60 @@ groups:
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m])) > 0)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]))
                 + sum by (job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])) ^ 2)) > 1.3
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h])) > 0)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]))
                 + sum by (job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])) ^ 2)) > 1.3
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h])) > 0)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
                 + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 1.3
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m])) > 0 < 2000)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
                 + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 1.3
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
                 + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 0.5
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m])) > 0 < 2000)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
                 + sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 1.3
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
                 + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 0.5
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h])) > 0 < 2000)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
                 + sum by (job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 1.3
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
                 + sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 0.5
                 and on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
                 or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
                 / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h])) > 0 < 2000)
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]))
                 + sum by (job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])) ^ 2)) > 1.3
                 and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
                 - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
+                / (7 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
                 + sum by (job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 0.5
                 and on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
               instant: true
@@ -1559,8 +1554,11 @@ groups:
                 uid: prometheus
               expr: |-
                 sum by (job, bot, channel) (increase(bot_csat_score_sum[7d]))
-                / sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) < 3.5
-                and sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
+                and (sum by (job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
+                or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+                + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1607,7 +1605,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
           description: In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
-          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5, below the threshold of 3.5.'
+          summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 (threshold 3.5).'
         labels:
           module: satisfaction
           severity: warning
@@ -1899,11 +1897,16 @@ groups:
                 uid: prometheus
               expr: |-
                 (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
-                and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h]))[6h:1h]) > 1500
+                and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 1500
                 or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 500
                 and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 1500)
+                unless (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 250
+                and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 8m)) < 500)
                 unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
-                and on (job) max by (job) (bot_exporter_ready) == 1
+                unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
+                > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 6m)
+                and on (job) bot_exporter_ready == 1
+                and on (job) bot_exporter_ready offset 6m == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1971,11 +1974,16 @@ groups:
                 uid: prometheus
               expr: |-
                 (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
-                and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h]))[6h:1h]) > 150
+                and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 150
                 or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 50
                 and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 150)
+                unless (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 25
+                and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 50m)) < 50)
                 unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
-                and on (job) max by (job) (bot_exporter_ready) == 1
+                unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
+                > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 48m)
+                and on (job) bot_exporter_ready == 1
+                and on (job) bot_exporter_ready offset 48m == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2046,7 +2054,10 @@ groups:
                 or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 15
                 and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 15)
                 unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
-                and on (job) max by (job) (bot_exporter_ready) == 1
+                unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
+                > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 178m)
+                and on (job) bot_exporter_ready == 1
+                and on (job) bot_exporter_ready offset 178m == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2116,7 +2127,10 @@ groups:
                 count_over_time((sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
                 unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0)[5d:1d]) >= 3
                 unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[3d])) > 0
-                and on (job) max by (job) (bot_exporter_ready) == 1
+                unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
+                > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 4318m)
+                and on (job) bot_exporter_ready == 1
+                and on (job) bot_exporter_ready offset 4318m == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2672,7 +2686,8 @@ groups:
               expr: |-
                 sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
                 / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
-                > 2 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+                > 2 * (sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+                or 0 * sum by (job, bot, channel) (bot_guardrail_checks_total))
                 / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
                 unless 12 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
                 < sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
@@ -2746,11 +2761,19 @@ groups:
               expr: |-
                 sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
                 / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-                and abs(sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
+                and (abs(sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
                 / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
                 - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
                 / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50))
                 > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
+                or sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+                - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[4d:1h]))
+                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[4d:1h])) >= 50) > 0.1
+                and sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+                - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
+                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 50) > 0.1)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2795,7 +2818,7 @@ groups:
           __dashboardUid__: bot-quality
           __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: The alert compares the last day with the previous 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} changed, or the evaluator now scores them differently.
+          description: The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} changed, or the evaluator now scores them differently.
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average score from evaluator {{ .Labels.evaluator }} changed by more than 0.1, to {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }}.'
         labels:
