@@ -171,7 +171,7 @@ var firingCases = []firingCase{
 	{"BotCSATDropped learned", "1h", `bot_csat_score_count 0+2x600; bot_csat_score_sum 0+8.6x359 3096+7.6x240`, []string{"360h"}, []string{"450h", "590h"}},
 	{"BotCSATDropped", "1h", `bot_csat_score_count 0+2x600; bot_csat_score_sum 0+8.6x359 3096+7.6x240`, []string{"360h"}, []string{"520h"}},
 	// Without a whole day of history, the ratings are compared with the hours so far.
-	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+8x400; bot_csat_score_sum 0+30x144 4336+16x256`, []string{"12h"}, []string{"13h"}},
+	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+8x400; bot_csat_score_sum 0+30x144 4336+16x256`, []string{"12h"}, []string{"14h"}},
 	// A bot in its first week is compared with its whole history.
 	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+2x900; bot_csat_score_sum 0+8.4x720 6054+6x180`, []string{"60h"}, []string{"63h"}},
 	// In the next two cases, the exporter loses its state and starts again from 0, just when the ratings fall.

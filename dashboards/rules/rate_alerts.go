@@ -179,7 +179,7 @@ func (r thresholdRule) continues() promql.Expr {
 
 // recordUpperBound returns the recording rule for the highest rate that is plausible while the fixed threshold fires.
 func (c comparison) recordUpperBound() rule {
-	deviations := promql.Number(3)
+	deviations := promql.Number(chanceFactor)
 	s := c.recorded()
 	chance := deviations.Mul(s.observed.Add(deviations).Func("sqrt"))
 	return c.record(upperBoundSeries, c.duringAlert(s.observed.Add(chance).Div(s.observations), fixed),

@@ -55,7 +55,9 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 		a.pending = new(minute)
 	}
 	a.Summary = u.facts.prefix + u.problem
-	a.facts, a.linkStart = u.facts.templates(c, func(c comparison) promql.Expr { return c.series(deviationSeries).Each().Where(">", 1) })
+	// The window that started the alert may be slightly below its threshold again when the notification is sent.
+	unusual := func(c comparison) promql.Expr { return c.series(deviationSeries).Each().Where(">", 0.7) }
+	a.facts, a.linkStart = u.facts.templates(c, unusual)
 	a.Threshold = fmt.Sprintf("%s is worse than usual in a window that no earlier alert explains, and then until it has recovered", u.name)
 	c.addLearned(a)
 }
