@@ -126,6 +126,9 @@ func (e *swingEstimate) add(squared, chance float64) {
 func (e *swingEstimate) squared() float64 { return e.sum / e.weight }
 
 // uncertainty returns the factor by which a variance grows because the rhythm is estimated from the given days.
-func uncertainty(days []*lesson) float64 { return 1 + 1/float64(len(days)) }
+func uncertainty(days []*lesson) float64 {
+	const minDays = 3 // with fewer days, the estimates rest mainly on assumed values
+	return 1 + 1/float64(max(len(days), minDays))
+}
 
 func square(v float64) float64 { return v * v }
