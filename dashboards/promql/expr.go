@@ -107,10 +107,7 @@ func (e Expr) Lowest(by ...metric.Label) Expr { return e.first("bottomk", by) }
 func (e Expr) Highest(by ...metric.Label) Expr { return e.first("topk", by) }
 
 func (e Expr) first(op string, by []metric.Label) Expr {
-	names := make([]string, len(by))
-	for i, l := range by {
-		names[i] = l.Name
-	}
+	names := labelNames(by)
 	return e.wrap(op+" by ("+strings.Join(names, ", ")+") (1, ", ")")
 }
 
@@ -143,10 +140,7 @@ func (e Expr) subquery(function string, w, step Window, modifier string) Expr {
 
 // Without applies an aggregation operator that removes the given labels and keeps all others.
 func (e Expr) Without(op string, labels ...metric.Label) Expr {
-	names := make([]string, len(labels))
-	for i, l := range labels {
-		names[i] = l.Name
-	}
+	names := labelNames(labels)
 	e = e.wrap(op+" without ("+strings.Join(names, ", ")+") (", ")")
 	e.labels = slices.DeleteFunc(slices.Clone(e.labels), func(l string) bool { return slices.Contains(names, l) })
 	return e
@@ -273,10 +267,7 @@ func (e Expr) filter(op string, o Expr, on []metric.Label) Expr {
 	if len(on) == 0 {
 		return binary(e, op, o, precAnd)
 	}
-	names := make([]string, len(on))
-	for i, l := range on {
-		names[i] = l.Name
-	}
+	names := labelNames(on)
 	return e.match(op+" on ("+strings.Join(names, ", ")+")", o, precAnd, names)
 }
 
@@ -334,4 +325,12 @@ func (e Expr) operand(outer precedence, right bool) string {
 		return e.text
 	}
 	return "(" + e.text + ")"
+}
+
+func labelNames(labels []metric.Label) []string {
+	names := make([]string, len(labels))
+	for i, l := range labels {
+		names[i] = l.Name
+	}
+	return names
 }

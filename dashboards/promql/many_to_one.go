@@ -1,6 +1,10 @@
 package promql
 
-import "github.com/bot-exporter/bot-exporter/collectors/metric"
+import (
+	"strings"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
 
 // AddIgnoring returns e + o, where e has the label l and o does not. Each series of o is added to all
 // series of e that differ from it only in l.
@@ -9,9 +13,10 @@ func (e Expr) AddIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("+", 
 // MulIgnoring returns e * o, and matches series like [Expr.AddIgnoring].
 func (e Expr) MulIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("*", l, o, precMul) }
 
-// CompareIgnoring is like [Expr.Compare], and matches series like [Expr.AddIgnoring].
-func (e Expr) CompareIgnoring(op string, l metric.Label, o Expr) Expr {
-	return e.ignoring(op, l, o, precCompare)
+// CompareOn is like [Expr.Compare], but compares each series of o with all series of e that agree with it in the given labels.
+func (e Expr) CompareOn(op string, o Expr, on ...metric.Label) Expr {
+	names := labelNames(on)
+	return e.match(op+" on ("+strings.Join(names, ", ")+") group_left ()", o, precCompare, names)
 }
 
 // DivIgnoring returns e / o, and matches series like [Expr.AddIgnoring].

@@ -45,7 +45,7 @@ func (c Common) validate() error {
 // Share configures an alert on a high ratio.
 type Share struct {
 	Common   `yaml:",inline"`
-	Windows  []Duration `yaml:"windows" doc:"Time windows to evaluate. Each window gets its own rule."`
+	Windows  []Duration `yaml:"windows" doc:"Time windows to evaluate."`
 	Above    float64    `yaml:"above" most:"1" doc:"Threshold for the rate, from 0 to 1 (0.3 means 30%)."`
 	MinCount float64    `yaml:"min_count" doc:"Minimum sample size in the window, such as the number of chats or calls."`
 }

@@ -115,7 +115,7 @@ var firingCases = []firingCase{
 	{"BotSilent warning", "30m", userMessages + `0+0.25x480; bot_chats_started_total 0+0.1x480; bot_response_seconds_count{sender="bot"} 0+0.25x240 60x240`, []string{"130h"}, []string{"145h"}}, // 5 chats a day
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
-	{"BotHandoverFell learned", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2190m"}},
+	{"BotHandoverFell learned", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2120m"}},
 	// The next four test cases are, in order: (1) a busy bot whose traffic stops on its second day,
 	// (2) the same with less traffic, (3) a bot that is only quiet at night and on its first
 	// weekend, and (4) a bot whose traffic stops after a week.
@@ -171,7 +171,7 @@ var firingCases = []firingCase{
 	{"BotCSATDropped learned", "1h", `bot_csat_score_count 0+2x600; bot_csat_score_sum 0+8.6x359 3096+7.6x240`, []string{"360h"}, []string{"450h", "590h"}},
 	{"BotCSATDropped", "1h", `bot_csat_score_count 0+2x600; bot_csat_score_sum 0+8.6x359 3096+7.6x240`, []string{"360h"}, []string{"520h"}},
 	// Without a whole day of history, the ratings are compared with the hours so far.
-	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+8x400; bot_csat_score_sum 0+30x144 4336+16x256`, []string{"12h"}, []string{"14h"}},
+	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+8x400; bot_csat_score_sum 0+30x144 4336+16x256`, []string{"12h"}, []string{"13h"}},
 	// A bot in its first week is compared with its whole history.
 	{"BotCSATDropped learned", "5m", `bot_csat_score_count 0+2x900; bot_csat_score_sum 0+8.4x720 6054+6x180`, []string{"60h"}, []string{"63h"}},
 	// In the next two cases, the exporter loses its state and starts again from 0, just when the ratings fall.

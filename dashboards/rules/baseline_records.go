@@ -200,7 +200,8 @@ func (c comparison) recordSums() []rule {
 	return []rule{
 		record(collectors.BaselineObservations, "The sample size in each window. Short windows suit busy bots, and long windows small bots."),
 		record(collectors.BaselineObserved, "The observed total: the number of affected chats, messages or calls, or the sum of the ratings."),
-		record(collectors.BaselineExpected, "The usual total for that sample. The exporter learns it for each hour of the week."),
+		record(collectors.BaselineExpected,
+			"The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks."),
 		record(collectors.BaselineVariance, "The variance that chance causes in the total. Short windows get more, because they have more chances to fire."),
 		record(collectors.BaselineTolerance, "How much worse the total is on an ordinary bad day. Such days even out in long windows."),
 	}
@@ -213,7 +214,7 @@ func (c comparison) recordFired(names ...string) rule {
 		steps := c.firing(names...).Not(alertBaseline, "").EachOver("count_over_time", w.length.window()+":"+step.window())
 		return steps.Div(promql.Number(float64(w.length / step)))
 	})
-	r := c.record(firedSeries, shares.Max(c.subject(alertName, alertBaseline, alertWindow)...),
+	r := c.record(firedSeries, shares.Max(c.subject(alertName, alertBaseline, alertSeverity, alertWindow)...),
 		"The share of each window in which an alert was firing. A window without the alert has no series.")
 	if len(names) == 1 {
 		r.Labels[alertName.Name] = names[0] // promtool warns about two rules with the same name and labels
@@ -248,10 +249,11 @@ func (c comparison) recordIncident() (deviationRule, sizeRule, ongoingRule rule)
 	incidentSize := c.series(sizeSeries).EachOver("avg_over_time", week.window())
 	chance := promql.Number(recoveryFactor).Mul(promql.Number(1).Add(s.variance.Func("sqrt")))
 	atWorst := c.excess(s).Add(chance).Div(s.observations)
-	recovered := deviation.Where("<", calmDeviation).And(atWorst.CompareIgnoring("<", alertWindow, incidentSize))
+	recovered := deviation.Where("<", calmDeviation).And(atWorst.CompareOn("<", incidentSize, c.subject()...))
 	hasData := s.observations.Where(">", 0).And(incidentSize, c.subject()...)
 	ongoingRule = c.recordOngoing(hasData, recovered,
 		"1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window\n"+
-			"since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.")
+			"since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.\n"+
+			"The last line supplies the 0.")
 	return deviationRule, sizeRule, ongoingRule
 }

@@ -8,7 +8,7 @@ import (
 )
 
 // fallWindows leaves out the shortest windows, because the hours without handovers shift when the clocks change.
-var fallWindows = []Duration{3 * hour, 8 * hour, day, 3 * day, week}
+var fallWindows = windowsFrom(3 * hour)
 
 var lowSeries = baselineSeries("window:bot_baseline:far_below_usual")
 
@@ -28,10 +28,13 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 	all := c.forAllBots()
 	total := all.recorded()
 	recovered := total.observed.Compare(">", total.expected.Div(promql.Number(2)).Add(promql.Number(spareFailures)))
-	low := func(c comparison) promql.Expr { return c.series(lowSeries, fallWindows...).Each() }
+	low := func(c comparison) promql.Expr { return c.series(lowSeries, windowsFrom(hour)...).Each() }
+	// A single hour counts only if the fall outlasts a shift of the clocks.
+	lastHour := c.series(lowSeries, hour)
+	starts := c.series(lowSeries, fallWindows...).Each().Or(lastHour.Each().And(lastHour.Ago("30m").Each()))
 
 	a := Alert{
-		Module: moduleOf(sel.ratio(f.rate, hour, 0)), Stateful: c.untilRecovered(low(c)),
+		Module: moduleOf(sel.ratio(f.rate, hour, 0)), Stateful: c.untilRecovered(starts),
 		Summary:   botChannelPrefix + `only {{ $value | printf "%.0f" }} recent chats had a handover, far fewer than usual.`,
 		Meaning:   "Users ask for a human agent far less often than usual. The handover feature may be broken.",
 		Threshold: "the chat handover rate is clearly below {factor:percent} of its usual value, and then until it is above half of that value",
@@ -43,8 +46,9 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 	a.Expr = promql.Union(inlined...)
 	a.records = append(all.recordSums(),
 		all.record(lowSeries, farBelow(total, s.Factor), fmt.Sprintf(
-			"The windows in which, even with %d more, the handovers are below %s of the usual number and half that of an ordinary low day.",
-			spareFailures, formatPercent(s.Factor))),
+			"The windows that have less than %s of the usual handovers, minus %d for chance.\n"+
+				"That share is lower for a bot whose rate varies much from day to day.",
+			formatPercent(s.Factor), spareFailures)),
 		all.recordFired(sel.spec.key),
 		all.recordOngoing(total.expected.Where(">", minExpected), recovered,
 			"1 while the alert has to continue, and 0 if hardly any handovers are expected or after a recovery.\n"+

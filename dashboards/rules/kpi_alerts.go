@@ -24,7 +24,7 @@ func kpiAlerts() []alertSpec {
 			cause:   topicCause(session.Escalated),
 
 			baseline: collectors.HandoverBaseline, affected: "chats had a handover",
-			causes: llmOutage, oftenHigh: true,
+			followsLLM: true, oftenHigh: true,
 		}.highOrUnusual),
 		// This rule exists only if the user has configured it, or if BotHandoverRateHigh does not compare with usual values.
 		alert("BotHandoverRateAboveLastWeek", LastWeek{
@@ -112,7 +112,7 @@ func kpiAlerts() []alertSpec {
 				"the user.",
 
 			baseline: collectors.FallbackBaseline, affected: "bot messages were fallbacks",
-			causes: llmOutage, manyPerChat: true, oneUserCanRaise: true,
+			followsLLM: true, manyPerChat: true, oneUserCanRaise: true,
 		}.highOrUnusual),
 		alert("BotChatsAbandoned", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 15 * minute}, Windows: []Duration{6 * hour}, Above: 0.3, MinCount: 60,
@@ -126,7 +126,7 @@ func kpiAlerts() []alertSpec {
 			cause: topicCause(session.Abandoned),
 
 			baseline: collectors.AbandonmentBaseline, affected: "engaged chats were abandoned",
-			causes: llmOutage,
+			followsLLM: true,
 		}.highOrUnusual),
 
 		// Segments
@@ -143,7 +143,7 @@ func kpiAlerts() []alertSpec {
 			meaning: "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
 
 			baseline: collectors.FeedbackBaseline, affected: "feedback ratings were negative",
-			causes: llmOutage, manyPerChat: true, oneUserCanRaise: true,
+			followsLLM: true, manyPerChat: true, oneUserCanRaise: true,
 		}.highOrUnusual),
 
 		// Satisfaction

@@ -7,13 +7,15 @@ import (
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 // Shares of a fixed threshold.
 const (
-	nearThreshold = 0.8 // a rate above this share also crosses the threshold on ordinary days
-	widespread    = 0.6 // a rate that falls below this share when each chat's influence is capped comes from very few chats
+	nearThreshold     = 0.8  // a rate above this share also crosses the threshold on ordinary days
+	farBelowThreshold = 0.75 // a rate has recovered if it is certainly below this share
+	widespread        = 0.6  // a rate that falls below this share when each chat's influence is capped comes from very few chats
 )
 
 var (
@@ -30,7 +32,7 @@ func (a shareAlert) highOrUnusual(sel selection, s Rate) {
 	sel.recordLimit(a.kpi, s.Above, 0, s.MinCount)
 	threshold := thresholdRule{comparison{sel, a.baseline}, a, s}
 	usual := usualAlert{
-		baseline: a.baseline, causes: a.causes, name: "the " + a.rate,
+		baseline: a.baseline, followsLLM: a.followsLLM, name: "the " + a.rate,
 		problem: "the " + a.rate + " is {{ $value | humanizePercentage }}, which is unusually high.",
 		facts:   facts{cmp.Or(a.prefix, botChannelPrefix), a.affected},
 		covered: threshold.covered,
@@ -88,7 +90,7 @@ func (r thresholdRule) share(share float64) promql.Expr {
 func (r thresholdRule) exception(s sums) (e promql.Expr, text string) {
 	switch {
 	case r.skipsHighBots():
-		return r.usuallyNear(s), ", unless the bot's usual rate is near or above that threshold"
+		return r.usuallyNear(s), ", unless the bot reaches " + formatPercent(nearThreshold*r.rate.Above) + " on ordinary days"
 	case r.isDefault() && r.alert.oneUserCanRaise:
 		return s.observed.Compare("<", r.share(widespread).Mul(s.observations)), ", unless very few chats cause it"
 	}
@@ -112,18 +114,18 @@ func (r thresholdRule) add() {
 	a.period = max(slices.Min(r.rate.Windows), slices.Max(r.rate.Windows)/2)
 	a.linkStart = r.linkStart()
 	starts, records := r.starts()
-	exception, exceptionText := r.exception(r.recorded(r.rate.Windows...))
+	_, exceptionText := r.exception(r.recorded(r.rate.Windows...))
 	if exceptionText != "" {
-		starts = starts.Unless(exception, r.subject()...)
 		for _, w := range r.rate.Windows {
 			inlined, _ := r.exception(r.inlined(windowOf(w)))
 			a.Expr = a.Expr.Unless(inlined)
 		}
 	}
-	a.Stateful = starts.Or(r.continues()).Aggregate("group", r.subject()...)
+	continues, end := r.continues()
+	a.Stateful = starts.Or(continues).Aggregate("group", r.subject()...)
 	a.records = slices.Concat(records, []rule{r.forAllBots().recordUpperBound()})
 	a.Threshold = fmt.Sprintf("the %s among at least {min_count} %s in the last %s is above {above:percent}%s, "+
-		"and then until it is clearly below", r.alert.rate, r.alert.wholes, strings.Join(windows, " or "), exceptionText)
+		"and then until it %s", r.alert.rate, r.alert.wholes, strings.Join(windows, " or "), exceptionText, end)
 	r.addAlert(a)
 }
 
@@ -139,42 +141,62 @@ func (r thresholdRule) above() promql.Expr {
 // starts returns the condition that starts the alert, and the recording rules that it needs. The condition leaves
 // out the incidents that a comparison with usual values has already reported with the same severity.
 func (r thresholdRule) starts() (promql.Expr, []rule) {
-	reported := func(w Duration, names ...string) promql.Expr {
-		return r.firing(names...).Is(alertBaseline, learned).EachOver("present_over_time", w.window())
+	reported := func(w Duration) promql.Expr {
+		return r.firing(r.spec.key).Is(alertBaseline, learned).EachOver("present_over_time", w.window())
 	}
 	switch {
 	case r.rate.pagesOnlyAboveThreshold():
 		return r.above(), nil
 	case r.isDefault():
-		all := thresholdRule{r.forAllBots(), r.alert, r.rate}
-		record := all.record(aboveThresholdSeries, all.above(), fmt.Sprintf(
-			"The %s, if it is above %s in a window that has enough %s and whose latest part shows no recovery.",
-			r.alert.rate, formatPercent(r.rate.Above), r.alert.wholes))
-		known := reported(slices.Max(r.rate.Windows), append([]string{r.spec.key}, r.alert.causes...)...)
-		return r.series(aboveThresholdSeries).Each().Unless(known, r.subject()...), []rule{record}
+		longest := slices.Max(r.rate.Windows)
+		starts := r.series(aboveThresholdSeries).Each().Unless(reported(longest), r.subject()...)
+		if r.alert.followsLLM {
+			outage := r.llmImpact(windowOf(slices.Min(r.rate.Windows)).length).Compare(">", r.share(0.5))
+			starts = starts.Unless(outage, promql.Job, metric.Bot)
+		}
+		return starts, []rule{r.recordAbove()}
 	}
 	var list []promql.Expr
 	for _, w := range r.rate.Windows {
-		list = append(list, r.alert.above(r.selection, r.rate.Share, w).Unless(reported(w, r.spec.key), r.subject()...))
+		list = append(list, r.alert.above(r.selection, r.rate.Share, w).Unless(reported(w), r.subject()...))
 	}
 	return promql.Union(list...), nil
 }
 
+// recordAbove returns the recording rule for the rates that are above the default threshold.
+func (r thresholdRule) recordAbove() rule {
+	r.comparison = r.forAllBots()
+	above := r.above()
+	exception, text := r.exception(r.recorded(r.rate.Windows...))
+	if text != "" {
+		above = above.Unless(exception, r.subject()...)
+	}
+	return r.record(aboveThresholdSeries, above, fmt.Sprintf("The %s, if it is above %s in a window that has enough %s%s.\n"+
+		"A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.",
+		r.alert.rate, formatPercent(r.rate.Above), r.alert.wholes, text))
+}
+
 // continues returns the condition that keeps the alert firing, so that a rate near the threshold notifies only once.
-// It ends when the rate is far below the threshold, or has been below it for a long time.
-func (r thresholdRule) continues() promql.Expr {
-	farBelow, longTime := 0.75, week
-	if !r.isDefault() { // a user who chose a threshold expects the alert to follow it closely
-		farBelow, longTime = 0.9, day
+// The text completes the sentence "It fires until the rate".
+func (r thresholdRule) continues() (e promql.Expr, text string) {
+	firing := r.firing(r.spec.key).Is(alertBaseline, fixed).Each()
+	hasData := r.recorded().observations.Where(">", 0)
+	recovered := r.series(upperBoundSeries).Each().Compare("<", r.share(farBelowThreshold))
+	e = firing.And(hasData, r.subject()...).Unless(recovered, r.subject()...)
+	text = "is certainly below " + formatPercent(farBelowThreshold*r.rate.Above)
+	if r.isDefault() {
+		crossed := r.series(aboveThresholdSeries).EachOver("present_over_time", week.window()+":10m")
+		return e.And(crossed, r.subject()...), text + " or has stayed below the threshold for 7d"
 	}
-	recovered := r.series(upperBoundSeries).Each().Compare("<", r.share(farBelow)).
-		Or(r.series(upperBoundSeries, longTime).Each().Where("<", r.rate.Above))
-	applies := r.recorded().observations.Where(">", 0)
-	if r.skipsHighBots() {
-		lastWeek := r.recorded(week)
-		applies = lastWeek.expected.Compare("<", r.share(nearThreshold).Mul(lastWeek.observations))
+
+	// A user who chose the threshold expects the alert to follow it closely, especially if it pages.
+	shortest := day
+	if r.rate.Severity == critical {
+		shortest = 3 * hour
 	}
-	return r.firing(r.spec.key).Is(alertBaseline, fixed).Each().And(applies, r.subject()...).Unless(recovered, r.subject()...)
+	s := r.recorded(windowsFrom(shortest)...)
+	below := s.observed.Div(s.observations.Where(">=", r.rate.MinCount)).Where("<=", r.rate.Above)
+	return e.Unless(r.duringAlert(below, fixed), r.subject()...), text + " or averages below the threshold for " + shortest.String()
 }
 
 // recordUpperBound returns the recording rule for the highest rate that is plausible while the fixed threshold fires.

@@ -85,11 +85,11 @@ type shareAlert struct {
 
 	// These fields are for alerts that also compare with usual values.
 	baseline        *collectors.Baseline
-	affected        string   // completes the sentence "41 of 120", such as "LLM calls failed"
-	causes          []string // see usualAlert
-	oftenHigh       bool     // many healthy bots are above the default threshold, so it is no target
-	manyPerChat     bool     // the baseline caps the influence of each chat
-	oneUserCanRaise bool     // an angry user can push the rate above the threshold
+	affected        string // completes the sentence "41 of 120", such as "LLM calls failed"
+	followsLLM      bool   // an LLM outage raises the rate
+	oftenHigh       bool   // many healthy bots are above the default threshold, so it is no target
+	manyPerChat     bool   // the baseline caps the influence of each chat
+	oneUserCanRaise bool   // an angry user can push the rate above the threshold
 
 	per        []metric.Label   // additional grouping labels
 	prefix     string           // template that starts the summary and names its subject; defaults to the bot and channel

@@ -26,7 +26,7 @@ func (sel selection) csatDropped(s ScoreDrop) {
 	fall = sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount)
 	if s.enabled() {
 		sel.addWorseThanUsual(usualAlert{
-			baseline: collectors.CSATBaseline, causes: llmOutage, name: "the average CSAT rating",
+			baseline: collectors.CSATBaseline, followsLLM: true, name: "the average CSAT rating",
 			problem: `the average CSAT rating is {{ $value | printf "%.2f" }}, which is unusually low.`,
 			facts:   facts{botChannelPrefix, "CSAT ratings"},
 		}, s.Adaptive, Alert{Settings: s, Module: moduleOf(fall), Meaning: meaning})

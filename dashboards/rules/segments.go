@@ -54,7 +54,7 @@ func (sel selection) segmentUnhealthy(s SegmentRise) {
 	if s.enabled() {
 		sel.addWorseThanUsual(usualAlert{
 			baseline: collectors.SegmentBaseline, name: "a segment's escalation or abandonment rate",
-			causes:  slices.Concat(llmOutage, []string{"BotHandoverRateHigh", "BotChatsAbandoned"}),
+			causes: []string{"BotHandoverRateHigh", "BotChatsAbandoned"}, followsLLM: true,
 			problem: "the " + segmentRateName + " is {{ $value | humanizePercentage }}, which is unusually high.",
 			facts:   facts{segmentPrefix, "engaged chats " + segmentVerb},
 			margin:  segmentMargin,

@@ -15,17 +15,15 @@ const (
 	fixed   = "fixed"
 )
 
-// llmOutage lists the alert that explains a change in most other KPIs.
-var llmOutage = []string{"BotModelErrorsHigh"}
-
 // usualAlert describes the rule that fires if a KPI is worse than usual.
 type usualAlert struct {
-	baseline *collectors.Baseline
-	name     string   // name of the KPI in the documentation
-	problem  string   // summary for Grafana, in which $value is the KPI's value
-	facts    facts    // summary for Prometheus
-	causes   []string // alerts whose incidents also make this KPI worse
-	margin   float64  // added to the deviation of 1 at which the rule fires
+	baseline   *collectors.Baseline
+	name       string   // name of the KPI in the documentation
+	problem    string   // summary for Grafana, in which $value is the KPI's value
+	facts      facts    // summary for Prometheus
+	causes     []string // alerts whose incidents include those of this alert
+	followsLLM bool     // an LLM outage makes the KPI worse
+	margin     float64  // added to the deviation of 1 at which the rule fires
 	// covered optionally returns further windows that cannot start the alert, because another rule has reported them.
 	covered func(comparison) promql.Expr
 }
@@ -37,14 +35,23 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 	deviationRule, sizeRule, ongoingRule := all.recordIncident()
 	firedRule := all.recordFired(append([]string{sel.spec.key}, u.causes...)...)
 	a.records = append(all.recordSums(), deviationRule, firedRule, sizeRule, ongoingRule)
+	if u.baseline == collectors.LLMErrorBaseline {
+		a.records = append(a.records, all.recordLLMImpact())
+	}
 
 	threshold := round((1 + u.margin) * s.tolerance())
 	starts := c.series(deviationSeries).Each().Where(">", threshold)
+	exceptions := "that window overlaps a reported incident"
 	if u.covered != nil {
 		starts = starts.Unless(u.covered(c), c.subject(alertWindow)...)
 	}
-	if len(u.causes) > 0 && a.Settings.common().Severity != critical {
-		// Inhibition is not enough, because a cause resolves long before its effect has left the windows.
+	pages := a.Settings.common().Severity == critical
+	if u.followsLLM && !pages {
+		a.records = append(a.records, all.recordLLMEffect())
+		starts = starts.Unless(c.series(llmEffectSeries).Each())
+		exceptions += " or LLM errors explain it"
+	}
+	if len(u.causes) > 0 && !pages {
 		starts = starts.Unless(c.fired(learned, u.causes...), promql.Job, metric.Bot, metric.Channel, alertWindow)
 	}
 	a.Stateful = c.untilRecovered(starts)
@@ -58,7 +65,7 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 	// The window that started the alert may be slightly below its threshold again when the notification is sent.
 	unusual := func(c comparison) promql.Expr { return c.series(deviationSeries).Each().Where(">", 0.7) }
 	a.facts, a.linkStart = u.facts.templates(c, unusual)
-	a.Threshold = fmt.Sprintf("%s is worse than usual in a window that no earlier alert explains, and then until it has recovered", u.name)
+	a.Threshold = fmt.Sprintf("%s is worse than usual in any window, unless %s, and then until it has recovered", u.name, exceptions)
 	c.addLearned(a)
 }
 
@@ -109,4 +116,14 @@ func (c comparison) worseWithoutState(threshold float64) promql.Expr {
 // windowOf returns the shortest window that is at least as long as the given duration, or else the longest window.
 func windowOf(length Duration) usualWindow {
 	return usualWindows[slices.IndexFunc(usualWindows, func(w usualWindow) bool { return w.length >= min(length, week) })]
+}
+
+// windowsFrom returns the windows that are at least as long as the given duration.
+func windowsFrom(length Duration) (list []Duration) {
+	for _, w := range usualWindows {
+		if w.length >= length {
+			list = append(list, w.length)
+		}
+	}
+	return list
 }

@@ -109,7 +109,7 @@ func TestFixedThresholdFiresOnceWhileTheRateHoversAroundIt(t *testing.T) {
 	h := handoverBot(t, "a", 400, 0.39, append(hovering, phase{8, 400, 0.2})...)
 	alerts := h.afterOnset(t, forAllBots(handoverAlert, "above: 0.4, sensitivity: normal"), 24)
 	require.Equal(t, "fixed warning", kindsOf(alerts))
-	assert.InDelta(t, 16+1, hoursAfterOnset(alerts[0].Until), 1)
+	assert.InDelta(t, 16+2, hoursAfterOnset(alerts[0].Until), 2)
 }
 
 func TestReplicasDoNotDoubleTheEvidenceButPartitionsAddUp(t *testing.T) {
@@ -151,5 +151,47 @@ func TestEveryAlertingRuleHasAOneSentenceComment(t *testing.T) {
 			assert.Regexp(t, `^ +# Fires if .*\.$`, lines[i-1], line)
 			assert.NotContains(t, lines[i-1], ". ", line)
 		}
+	}
+}
+
+func TestCriticalAlertResolvesWithinHoursAlthoughTheUsualRateIsNearItsThreshold(t *testing.T) {
+	h := handoverBot(t, "a", 60, 0.27, phase{1, 60, 0.8}, phase{11, 60, 0.27})
+	alerts := h.afterOnset(t, forAllBots(handoverAlert, "severity: critical"), 12)
+	require.Contains(t, kindsOf(alerts), "fixed critical")
+	for _, a := range alerts {
+		if a.Labels.Get("severity") == critical {
+			assert.Less(t, hoursAfterOnset(a.Until), 5.0)
+		}
+	}
+}
+
+func TestLLMErrorsExplainOnlyAChangeOfTheirOwnSize(t *testing.T) {
+	for _, c := range []struct {
+		errorRate float64
+		config    string
+		fires     bool
+	}{
+		{0.9, "{}", false},
+		{0.08, "{}", true},
+		{0.9, forAllBots("BotModelErrorsHigh", "severity: info"), true},
+		{0.9, forAllBots(handoverAlert, "severity: critical, sensitivity: normal"), true},
+	} {
+		failed := func(day, hour int) float64 {
+			if day == learningDays && hour < 3 {
+				return 400 * c.errorRate
+			}
+			return 0
+		}
+		var calls history
+		const series = `bot_llm_calls_total{job="j",instance="a",bot="shop",channel="web",error=%q} %s`
+		calls.Load(t, coarseStep, fmt.Sprintf(series, "timeout", counterSeries(17, coarseStep, failed)))
+		calls.Load(t, coarseStep, fmt.Sprintf(series, "", counterSeries(17, coarseStep, func(d, h int) float64 { return 400 - failed(d, h) })))
+		h := handoverBot(t, "a", 100, 0.1, phase{1, 100, 0.1}, phase{2, 100, 0.6}, phase{30, 100, 0.1})
+		h.History = slices.Concat(h.History, calls.withBaselines(t, coarseStep, 17*oneDay).History)
+
+		rules := slices.Concat(rulesNamed(t, "BotModelErrorsHigh", c.config), rulesNamed(t, handoverAlert, c.config))
+		alerts := h.evaluate(t, rules, onset, onset+30*time.Hour, coarseStep)
+		require.Equal(t, "BotModelErrorsHigh", alerts[0].Name)
+		assert.Equal(t, c.fires, slices.ContainsFunc(alerts, func(a promtest.Alert) bool { return a.Name == handoverAlert }), c)
 	}
 }

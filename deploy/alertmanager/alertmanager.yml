@@ -90,7 +90,7 @@ inhibit_rules:
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
     equal: [job]
   # An LLM outage makes most KPIs of the bot worse, also on channels that have too few calls to show the outage itself.
-  - source_matchers: ['alertname="BotModelErrorsHigh"']
+  - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"']
     target_matchers:
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
       - 'severity!="critical"'

@@ -38,7 +38,7 @@ spec:
             )
           labels:
             kpi: handover
-        # The usual total for that sample. The exporter learns it for each hour of the week.
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
             sum by (job, bot, channel, window) (
@@ -100,16 +100,17 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (
-              label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
             )
           labels:
+            alertname: BotHandoverRateHigh
             kpi: handover
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
@@ -123,7 +124,8 @@ spec:
           labels:
             kpi: handover
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
             max by (job, bot, channel) (
@@ -139,7 +141,7 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="handover"}))
                 )
                 / window:bot_baseline:observations{kpi="handover"}
-                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
                 and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
@@ -147,13 +149,21 @@ spec:
           labels:
             alertname: BotHandoverRateHigh
             kpi: handover
-        # Fires if the chat handover rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+        # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+            / window:bot_baseline:observations{kpi="handover"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: handover
+        # Fires if the chat handover rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotHandoverRateHigh
           expr: |-
             group by (job, bot, channel) (
               window:bot_baseline:deviation{kpi="handover"} > 1
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless window:bot_baseline:explained_by_llm{kpi="handover"}
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1
             )
@@ -166,7 +176,7 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
               Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))
@@ -175,25 +185,31 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: |-
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The chat handover rate, if it is above 30% in a window that has enough chats and whose latest part shows no recovery.
+        # The chat handover rate, if it is above 30% in a window that has enough chats, unless the bot reaches 24% on ordinary days.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
-            sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
-            or sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
-            unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
-            and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-            unless (
+            (
               sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-              / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-              and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+              / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
+              and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+              or sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
+              / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
+              unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
+              / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
+              and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
+              unless (
+                sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
+                / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
+                and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+              )
+              and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
             )
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
+            unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
+            + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
+            >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
           labels:
             kpi: handover
         # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -201,28 +217,23 @@ spec:
           expr: |-
             (
               window:bot_baseline:observed{kpi="handover"}
-              + 3 * sqrt(window:bot_baseline:observed{kpi="handover"} + 3)
+              + 4 * sqrt(window:bot_baseline:observed{kpi="handover"} + 4)
             )
             / window:bot_baseline:observations{kpi="handover"}
             and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
           labels:
             kpi: handover
-        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot's usual rate is near or above that threshold, and then until it is clearly below.
+        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
         - alert: BotHandoverRateHigh
           expr: |-
             group by (job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="handover"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
-              unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
-              + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
-              >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
+              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.15
               or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"}
-              < 0.24 * window:bot_baseline:observations{kpi="handover",window="7d"}
-              unless on (job, bot, channel) (
-                window:bot_rate:upper_bound{kpi="handover"} < 0.225
-                or window:bot_rate:upper_bound{kpi="handover",window="7d"} < 0.3
-              )
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="handover"}[7d:10m])
             )
           for: 10m
           keep_firing_for: 10m
@@ -241,7 +252,8 @@ spec:
               or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
-        # The windows in which, even with 3 more, the handovers are below 33% of the usual number and half that of an ordinary low day.
+        # The windows that have less than 33% of the usual handovers, minus 3 for chance.
+        # That share is lower for a bot whose rate varies much from day to day.
         - record: window:bot_baseline:far_below_usual
           expr: |-
             window:bot_baseline:observed{kpi="handover"}
@@ -255,7 +267,7 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (
+            max by (job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -469,7 +481,7 @@ spec:
             )
           labels:
             kpi: fallback
-        # The usual total for that sample. The exporter learns it for each hour of the week.
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
             sum by (job, bot, channel, window) (
@@ -531,16 +543,17 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (
-              label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
             )
           labels:
+            alertname: BotFallbackRateHigh
             kpi: fallback
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
@@ -554,7 +567,8 @@ spec:
           labels:
             kpi: fallback
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
             max by (job, bot, channel) (
@@ -570,7 +584,7 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="fallback"}))
                 )
                 / window:bot_baseline:observations{kpi="fallback"}
-                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
                 and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
@@ -578,7 +592,15 @@ spec:
           labels:
             alertname: BotFallbackRateHigh
             kpi: fallback
-        # Fires if the fallback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+        # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+            / window:bot_baseline:observations{kpi="fallback"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: fallback
+        # Fires if the fallback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotFallbackRateHigh
           expr: |-
             group by (job, bot, channel) (
@@ -589,7 +611,7 @@ spec:
                 + window:bot_baseline:tolerance{kpi="fallback",window="1d"} / 2
                 >= 0.16 * window:bot_baseline:observations{kpi="fallback",window="1d"}
               )
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless window:bot_baseline:explained_by_llm{kpi="fallback"}
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1
             )
@@ -602,20 +624,23 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: |-
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The fallback rate, if it is above 20% in a window that has enough bot messages and whose latest part shows no recovery.
+        # The fallback rate, if it is above 20% in a window that has enough bot messages, unless very few chats cause it.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel) (increase(bot_fallbacks_total[1h]))
             / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
             and sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
+            unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
+            < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
           labels:
             kpi: fallback
         # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -623,26 +648,23 @@ spec:
           expr: |-
             (
               window:bot_baseline:observed{kpi="fallback"}
-              + 3 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 3)
+              + 4 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 4)
             )
             / window:bot_baseline:observations{kpi="fallback"}
             and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
           labels:
             kpi: fallback
-        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
+        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is certainly below 15% or has stayed below the threshold for 7d.
         - alert: BotFallbackRateHigh
           expr: |-
             group by (job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="fallback"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-              unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
-              < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}[1h])
+              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.1
               or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
               and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback"} > 0
-              unless on (job, bot, channel) (
-                window:bot_rate:upper_bound{kpi="fallback"} < 0.15
-                or window:bot_rate:upper_bound{kpi="fallback",window="7d"} < 0.2
-              )
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="fallback"} < 0.15
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="fallback"}[7d:10m])
             )
           for: 10m
           keep_firing_for: 10m
@@ -686,7 +708,7 @@ spec:
             )
           labels:
             kpi: abandonment
-        # The usual total for that sample. The exporter learns it for each hour of the week.
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
             sum by (job, bot, channel, window) (
@@ -748,16 +770,17 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (
-              label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
             )
           labels:
+            alertname: BotChatsAbandoned
             kpi: abandonment
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
@@ -771,7 +794,8 @@ spec:
           labels:
             kpi: abandonment
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
             max by (job, bot, channel) (
@@ -787,7 +811,7 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="abandonment"}))
                 )
                 / window:bot_baseline:observations{kpi="abandonment"}
-                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
                 and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
@@ -795,7 +819,15 @@ spec:
           labels:
             alertname: BotChatsAbandoned
             kpi: abandonment
-        # Fires if the abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+        # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+            / window:bot_baseline:observations{kpi="abandonment"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: abandonment
+        # Fires if the abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotChatsAbandoned
           expr: |-
             group by (job, bot, channel) (
@@ -806,7 +838,7 @@ spec:
                 + window:bot_baseline:tolerance{kpi="abandonment",window="1d"} / 2
                 >= 0.24 * window:bot_baseline:observations{kpi="abandonment",window="1d"}
               )
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless window:bot_baseline:explained_by_llm{kpi="abandonment"}
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1
             )
@@ -819,7 +851,7 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
               A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))
@@ -828,9 +860,10 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: |-
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The abandonment rate, if it is above 30% in a window that has enough engaged chats and whose latest part shows no recovery.
+        # The abandonment rate, if it is above 30% in a window that has enough engaged chats.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
@@ -846,24 +879,23 @@ spec:
           expr: |-
             (
               window:bot_baseline:observed{kpi="abandonment"}
-              + 3 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 3)
+              + 4 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 4)
             )
             / window:bot_baseline:observations{kpi="abandonment"}
             and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
           labels:
             kpi: abandonment
-        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
+        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
         - alert: BotChatsAbandoned
           expr: |-
             group by (job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="abandonment"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}[6h])
+              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="8h"}[1h]) > 0.15
               or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
               and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment"} > 0
-              unless on (job, bot, channel) (
-                window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
-                or window:bot_rate:upper_bound{kpi="abandonment",window="7d"} < 0.3
-              )
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="abandonment"}[7d:10m])
             )
           for: 15m
           keep_firing_for: 10m
@@ -910,7 +942,7 @@ spec:
             )
           labels:
             kpi: segment_outcome
-        # The usual total for that sample. The exporter learns it for each hour of the week.
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
             sum by (job, bot, channel, segment, outcome, window) (
@@ -975,14 +1007,14 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, segment, outcome, alertname, baseline, window) (
-              label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            max by (job, bot, channel, segment, outcome, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
             )
           labels:
             kpi: segment_outcome
@@ -1001,7 +1033,8 @@ spec:
           labels:
             kpi: segment_outcome
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
             max by (job, bot, channel, segment, outcome) (
@@ -1018,7 +1051,7 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="segment_outcome"}))
                 )
                 / window:bot_baseline:observations{kpi="segment_outcome"}
-                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+                < on (job, bot, channel, segment, outcome) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
                 and on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
@@ -1026,12 +1059,24 @@ spec:
           labels:
             alertname: BotSegmentUnhealthy
             kpi: segment_outcome
-        # Fires if a segment's escalation or abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+        # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="segment_outcome"}
+              - window:bot_baseline:expected{kpi="segment_outcome"}
+            )
+            / window:bot_baseline:observations{kpi="segment_outcome"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: segment_outcome
+        # Fires if a segment's escalation or abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotSegmentUnhealthy
           expr: |-
             group by (job, bot, channel, segment, outcome) (
               window:bot_baseline:deviation{kpi="segment_outcome"} > 1.3
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotModelErrorsHigh|BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
+              unless window:bot_baseline:explained_by_llm{kpi="segment_outcome"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
               unless on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1
             )
@@ -1044,13 +1089,13 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual. To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
             summary: |-
               Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-feedback.alerts.negative_feedback
       interval: 1m
@@ -1083,7 +1128,7 @@ spec:
             )
           labels:
             kpi: negative_feedback
-        # The usual total for that sample. The exporter learns it for each hour of the week.
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
             sum by (job, bot, channel, window) (
@@ -1148,16 +1193,17 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (
-              label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
             )
           labels:
+            alertname: BotNegativeFeedbackHigh
             kpi: negative_feedback
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
@@ -1174,7 +1220,8 @@ spec:
           labels:
             kpi: negative_feedback
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
             max by (job, bot, channel) (
@@ -1191,7 +1238,7 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="negative_feedback"}))
                 )
                 / window:bot_baseline:observations{kpi="negative_feedback"}
-                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
                 and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
@@ -1199,7 +1246,18 @@ spec:
           labels:
             alertname: BotNegativeFeedbackHigh
             kpi: negative_feedback
-        # Fires if the negative feedback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+        # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="negative_feedback"}
+              - window:bot_baseline:expected{kpi="negative_feedback"}
+            )
+            / window:bot_baseline:observations{kpi="negative_feedback"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: negative_feedback
+        # Fires if the negative feedback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotNegativeFeedbackHigh
           expr: |-
             group by (job, bot, channel) (
@@ -1210,7 +1268,7 @@ spec:
                 + window:bot_baseline:tolerance{kpi="negative_feedback",window="1d"} / 2
                 >= 0.32 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
               )
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless window:bot_baseline:explained_by_llm{kpi="negative_feedback"}
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1
             )
@@ -1223,15 +1281,16 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: |-
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings and whose latest part shows no recovery.
+        # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings, unless very few chats cause it.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
@@ -1240,6 +1299,8 @@ spec:
             / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
             and sum by (job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
             and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
+            unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
+            < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
           labels:
             kpi: negative_feedback
         # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -1247,26 +1308,23 @@ spec:
           expr: |-
             (
               window:bot_baseline:observed{kpi="negative_feedback"}
-              + 3 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 3)
+              + 4 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 4)
             )
             / window:bot_baseline:observations{kpi="negative_feedback"}
             and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
           labels:
             kpi: negative_feedback
-        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
+        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is certainly below 30% or has stayed below the threshold for 7d.
         - alert: BotNegativeFeedbackHigh
           expr: |-
             group by (job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
-              unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
-              < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}[1d])
+              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.2
               or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
               and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
-              unless on (job, bot, channel) (
-                window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
-                or window:bot_rate:upper_bound{kpi="negative_feedback",window="7d"} < 0.4
-              )
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}[7d:10m])
             )
           for: 30m
           keep_firing_for: 10m
@@ -1382,7 +1440,7 @@ spec:
             )
           labels:
             kpi: csat
-        # The usual total for that sample. The exporter learns it for each hour of the week.
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
             sum by (job, bot, channel, window) (
@@ -1439,16 +1497,17 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (
-              label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-              or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
             )
           labels:
+            alertname: BotCSATDropped
             kpi: csat
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
@@ -1462,7 +1521,8 @@ spec:
           labels:
             kpi: csat
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
             max by (job, bot, channel) (
@@ -1475,7 +1535,7 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="csat"}))
                 )
                 / window:bot_baseline:observations{kpi="csat"}
-                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
                 and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
@@ -1483,12 +1543,19 @@ spec:
           labels:
             alertname: BotCSATDropped
             kpi: csat
-        # Fires if the average CSAT rating is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+        # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
+            / window:bot_baseline:observations{kpi="csat"} / 4
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: csat
+        # Fires if the average CSAT rating is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotCSATDropped
           expr: |-
             group by (job, bot, channel) (
-              window:bot_baseline:deviation{kpi="csat"} > 1
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotModelErrorsHigh",baseline="learned"}
+              window:bot_baseline:deviation{kpi="csat"} > 1 unless window:bot_baseline:explained_by_llm{kpi="csat"}
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1
             )
@@ -1501,13 +1568,13 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
             summary: |-
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
               / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
               / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
@@ -1668,7 +1735,7 @@ spec:
             )
           labels:
             kpi: llm_errors
-        # The usual total for that sample. The exporter learns it for each hour of the week.
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
             sum by (job, bot, channel, window) (
@@ -1730,7 +1797,7 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, window) (
+            max by (job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -1754,7 +1821,8 @@ spec:
           labels:
             kpi: llm_errors
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
             max by (job, bot, channel) (
@@ -1770,7 +1838,7 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="llm_errors"}))
                 )
                 / window:bot_baseline:observations{kpi="llm_errors"}
-                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
                 and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
@@ -1778,7 +1846,18 @@ spec:
           labels:
             alertname: BotModelErrorsHigh
             kpi: llm_errors
-        # Fires if the LLM error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+        # The rise in other rates that reported LLM errors explain, which is 2 times their own rise. Other alerts read this series.
+        - record: window:bot_llm_errors:impact
+          expr: |-
+            2 * sum by (job, bot, window) (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+            / (sum by (job, bot, window) (window:bot_baseline:observations{kpi="llm_errors"}) > 0)
+            and on (job, bot) (
+              window:bot_alert:fired_ratio{kpi="llm_errors",window="7d",severity!="info"}
+              or ALERTS{alertname="BotModelErrorsHigh",severity!="info"}
+            )
+          labels:
+            kpi: llm_errors
+        # Fires if the LLM error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
         - alert: BotModelErrorsHigh
           expr: |-
             group by (job, bot, channel) (
@@ -1801,7 +1880,7 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
               A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))
@@ -1810,9 +1889,10 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: |-
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The LLM error rate, if it is above 10% in a window that has enough LLM calls and whose latest part shows no recovery.
+        # The LLM error rate, if it is above 10% in a window that has enough LLM calls.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
@@ -1836,13 +1916,13 @@ spec:
           expr: |-
             (
               window:bot_baseline:observed{kpi="llm_errors"}
-              + 3 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 3)
+              + 4 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 4)
             )
             / window:bot_baseline:observations{kpi="llm_errors"}
             and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
           labels:
             kpi: llm_errors
-        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
+        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is certainly below 7.5% or has stayed below the threshold for 7d.
         - alert: BotModelErrorsHigh
           expr: |-
             group by (job, bot, channel) (
@@ -1850,10 +1930,8 @@ spec:
               unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
               or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
               and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors"} > 0
-              unless on (job, bot, channel) (
-                window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
-                or window:bot_rate:upper_bound{kpi="llm_errors",window="7d"} < 0.1
-              )
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="llm_errors"}[7d:10m])
             )
           for: 5m
           keep_firing_for: 10m
@@ -1930,7 +2008,7 @@ spec:
             )
           labels:
             kpi: tool_errors
-        # The usual total for that sample. The exporter learns it for each hour of the week.
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
             sum by (job, bot, channel, tool, window) (
@@ -1992,7 +2070,7 @@ spec:
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, tool, alertname, baseline, window) (
+            max by (job, bot, channel, tool, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -2016,7 +2094,8 @@ spec:
           labels:
             kpi: tool_errors
         # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-        # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
             max by (job, bot, channel, tool) (
@@ -2032,7 +2111,7 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="tool_errors"}))
                 )
                 / window:bot_baseline:observations{kpi="tool_errors"}
-                < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+                < on (job, bot, channel, tool) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
                 and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
@@ -2040,7 +2119,7 @@ spec:
           labels:
             alertname: BotToolErrorsHigh
             kpi: tool_errors
-        # Fires if the tool error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+        # Fires if the tool error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
         - alert: BotToolErrorsHigh
           expr: |-
             group by (job, bot, channel, tool) (
@@ -2063,15 +2142,16 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
             summary: |-
               Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1)
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.7)
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The tool error rate, if it is above 20% in a window that has enough calls to the tool and whose latest part shows no recovery.
+        # The tool error rate, if it is above 20% in a window that has enough calls to the tool.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
@@ -2084,13 +2164,13 @@ spec:
           expr: |-
             (
               window:bot_baseline:observed{kpi="tool_errors"}
-              + 3 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 3)
+              + 4 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 4)
             )
             / window:bot_baseline:observations{kpi="tool_errors"}
             and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
           labels:
             kpi: tool_errors
-        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is clearly below.
+        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is certainly below 15% or has stayed below the threshold for 7d.
         - alert: BotToolErrorsHigh
           expr: |-
             group by (job, bot, channel, tool) (
@@ -2098,10 +2178,8 @@ spec:
               unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
               or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
               and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors"} > 0
-              unless on (job, bot, channel, tool) (
-                window:bot_rate:upper_bound{kpi="tool_errors"} < 0.15
-                or window:bot_rate:upper_bound{kpi="tool_errors",window="7d"} < 0.2
-              )
+              unless on (job, bot, channel, tool) window:bot_rate:upper_bound{kpi="tool_errors"} < 0.15
+              and on (job, bot, channel, tool) present_over_time(kpi:bot_rate:above_default_threshold{kpi="tool_errors"}[7d:10m])
             )
           for: 10m
           keep_firing_for: 10m

@@ -18,15 +18,15 @@ rules:
   budgets: [] # LLM budgets per calendar month, such as [{bot: shop, amount: 500, currency: USD}].
   alerts:
     # Users ask for a human agent in a high percentage of chats.
-    # Fires as warning if the chat handover rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
-    # Fires as warning if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot's usual rate is near or above that threshold, and then until it is clearly below.
+    # Fires as warning if the chat handover rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+    # Fires as warning if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
     # Fires as warning if the sensitivity of BotHandoverRateHigh is off and the chat handover rate in the last 1h is above 30%. That period must have at least 50 chats.
     # Fires as warning if the sensitivity of BotHandoverRateHigh is off and the chat handover rate in the last 1d is above 30%. That period must have at least 50 chats. The alert resolves early if the rate in the last 6h is no longer above the threshold.
     BotHandoverRateHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 10m # How long the condition must be true before the alert fires.
-      windows: [1h, 1d] # Time windows to evaluate. Each window gets its own rule.
+      windows: [1h, 1d] # Time windows to evaluate.
       above: 0.3 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 50 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
@@ -73,7 +73,7 @@ rules:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 15m # How long the condition must be true before the alert fires.
-      windows: [1d] # Time windows to evaluate. Each window gets its own rule.
+      windows: [1d] # Time windows to evaluate.
       above: 0.5 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 50 # Minimum sample size in the window, such as the number of chats or calls.
     # Users send messages, but the bot does not respond to any of them.
@@ -101,31 +101,31 @@ rules:
       above: 10s # Threshold for the quantile, as a duration.
       min_count: 30 # Minimum number of observations in the window.
     # A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
-    # Fires as warning if the fallback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
-    # Fires as warning if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
+    # Fires as warning if the fallback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+    # Fires as warning if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is certainly below 15% or has stayed below the threshold for 7d.
     # Fires as warning if the sensitivity of BotFallbackRateHigh is off and the fallback rate in the last 1h is above 20%. That period must have at least 100 bot messages.
     BotFallbackRateHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 10m # How long the condition must be true before the alert fires.
-      windows: [1h] # Time windows to evaluate. Each window gets its own rule.
+      windows: [1h] # Time windows to evaluate.
       above: 0.2 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 100 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.
-    # Fires as warning if the abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
-    # Fires as warning if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
+    # Fires as warning if the abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+    # Fires as warning if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
     # Fires as warning if the sensitivity of BotChatsAbandoned is off and the abandonment rate in the last 6h is above 30%. That period must have at least 60 engaged chats. The alert resolves early if the rate in the last 90m is no longer above the threshold.
     BotChatsAbandoned:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 15m # How long the condition must be true before the alert fires.
-      windows: [6h] # Time windows to evaluate. Each window gets its own rule.
+      windows: [6h] # Time windows to evaluate.
       above: 0.3 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 60 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
     # One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.
-    # Fires as warning if a segment's escalation or abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if a segment's escalation or abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
     # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 1h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
     # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 12h is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 1d ago, with 3 affected chats added.
     # Fires as warning if the sensitivity of BotSegmentUnhealthy is off and a segment's escalation or abandonment rate among its n engaged chats in the last 3d is above (√b + √(0.15² + 9/n))². The baseline b is the segment's rate in the 7d that ended 3d ago, with 3 affected chats added.
@@ -138,14 +138,14 @@ rules:
       margin: 0.15 # Tolerated rise in the square root of a rate. With 0.15, a rate of 10% may rise to 22%.
       min_count: 9 # Minimum number of affected chats. A higher value raises the threshold for small samples.
     # A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
-    # Fires as warning if the negative feedback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
-    # Fires as warning if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
+    # Fires as warning if the negative feedback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+    # Fires as warning if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is certainly below 30% or has stayed below the threshold for 7d.
     # Fires as warning if the sensitivity of BotNegativeFeedbackHigh is off and the negative feedback rate in the last 1d is above 40%. That period must have at least 100 feedback ratings. The alert resolves early if the rate in the last 6h is no longer above the threshold.
     BotNegativeFeedbackHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 30m # How long the condition must be true before the alert fires.
-      windows: [1d] # Time windows to evaluate. Each window gets its own rule.
+      windows: [1d] # Time windows to evaluate.
       above: 0.4 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 100 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
@@ -159,7 +159,7 @@ rules:
       below: 3.5 # Threshold for the average rating, from 1 to 5.
       min_count: 50 # Minimum number of CSAT ratings in the window.
     # The average rating in customer satisfaction (CSAT) surveys is lower than usual.
-    # Fires as warning if the average CSAT rating is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+    # Fires as warning if the average CSAT rating is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
     # Fires as warning if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before. Each period must have at least 200 ratings.
     # Fires as warning if the sensitivity of BotCSATDropped is off and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before. Each period must have at least 200 ratings.
     BotCSATDropped:
@@ -203,15 +203,15 @@ rules:
       mute_days: [] # Dates on which the alert does not fire, such as 2026-04-06, or 12-25 for every year.
       time_zone: UTC # IANA time zone for mute_days, such as Europe/Rome.
     # A high percentage of the bot's LLM calls fail.
-    # Fires as warning if the LLM error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
-    # Fires as warning if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
+    # Fires as warning if the LLM error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
+    # Fires as warning if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is certainly below 7.5% or has stayed below the threshold for 7d.
     # Fires as warning if the sensitivity of BotModelErrorsHigh is off and the LLM error rate in the last 15m is above 10%. That period must have at least 50 LLM calls.
     # Fires as warning if the sensitivity of BotModelErrorsHigh is off and the LLM error rate in the last 6h is above 10%. That period must have at least 50 LLM calls. The alert resolves early if the rate in the last 90m is no longer above the threshold.
     BotModelErrorsHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 5m # How long the condition must be true before the alert fires.
-      windows: [15m, 6h] # Time windows to evaluate. Each window gets its own rule.
+      windows: [15m, 6h] # Time windows to evaluate.
       above: 0.1 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 50 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
@@ -227,14 +227,14 @@ rules:
       above: 5 # Amount of money added to the threshold. If factor is 0, this amount is the threshold.
       min_count: 100 # Minimum number of LLM calls in the window.
     # A high percentage of the calls to one tool fail.
-    # Fires as warning if the tool error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
-    # Fires as warning if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is clearly below.
+    # Fires as warning if the tool error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
+    # Fires as warning if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is certainly below 15% or has stayed below the threshold for 7d.
     # Fires as warning if the sensitivity of BotToolErrorsHigh is off and the tool error rate in the last 1h is above 20%. That period must have at least 40 calls to the tool.
     BotToolErrorsHigh:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 10m # How long the condition must be true before the alert fires.
-      windows: [1h] # Time windows to evaluate. Each window gets its own rule.
+      windows: [1h] # Time windows to evaluate.
       above: 0.2 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 40 # Minimum sample size in the window, such as the number of chats or calls.
       sensitivity: auto # Comparison with usual values: normal, low or off. With auto, it is off if you changed a threshold or window.
@@ -298,7 +298,7 @@ rules:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
       for: 5m # How long the condition must be true before the alert fires.
-      windows: [30m] # Time windows to evaluate. Each window gets its own rule.
+      windows: [30m] # Time windows to evaluate.
       above: 0.1 # Threshold for the rate, from 0 to 1 (0.3 means 30%).
       min_count: 10 # Minimum sample size in the window, such as the number of chats or calls.
     # The NATS stream deleted messages before the exporter read them. Their events are permanently missing from the KPIs.

@@ -100,7 +100,7 @@ groups:
           )
         labels:
           kpi: fallback
-      # The usual total for that sample. The exporter learns it for each hour of the week.
+      # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
           sum by (job, bot, channel, window) (
@@ -162,16 +162,17 @@ groups:
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (
-            label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          max by (job, bot, channel, alertname, baseline, severity, window) (
+            label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
           )
         labels:
+          alertname: BotFallbackRateHigh
           kpi: fallback
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
@@ -185,7 +186,8 @@ groups:
         labels:
           kpi: fallback
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+      # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
           max by (job, bot, channel) (
@@ -201,7 +203,7 @@ groups:
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="fallback"}))
               )
               / window:bot_baseline:observations{kpi="fallback"}
-              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
               and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
@@ -209,7 +211,15 @@ groups:
         labels:
           alertname: BotFallbackRateHigh
           kpi: fallback
-      # Fires if the fallback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      - record: window:bot_baseline:explained_by_llm
+        expr: |-
+          (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+          / window:bot_baseline:observations{kpi="fallback"}
+          < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+        labels:
+          kpi: fallback
+      # Fires if the fallback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
       - alert: BotFallbackRateHigh
         expr: |-
           group by (job, bot, channel) (
@@ -220,7 +230,7 @@ groups:
               + window:bot_baseline:tolerance{kpi="fallback",window="1d"} / 2
               >= 0.16 * window:bot_baseline:observations{kpi="fallback",window="1d"}
             )
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotModelErrorsHigh",baseline="learned"}
+            unless window:bot_baseline:explained_by_llm{kpi="fallback"}
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1
           )
@@ -233,20 +243,23 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: |-
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-      # The fallback rate, if it is above 20% in a window that has enough bot messages and whose latest part shows no recovery.
+      # The fallback rate, if it is above 20% in a window that has enough bot messages, unless very few chats cause it.
+      # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
           sum by (job, bot, channel) (increase(bot_fallbacks_total[1h]))
           / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
           and sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
+          unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
+          < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
         labels:
           kpi: fallback
       # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -254,26 +267,23 @@ groups:
         expr: |-
           (
             window:bot_baseline:observed{kpi="fallback"}
-            + 3 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 3)
+            + 4 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 4)
           )
           / window:bot_baseline:observations{kpi="fallback"}
           and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
         labels:
           kpi: fallback
-      # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is clearly below.
+      # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is certainly below 15% or has stayed below the threshold for 7d.
       - alert: BotFallbackRateHigh
         expr: |-
           group by (job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="fallback"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotFallbackRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1h])
-            unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
-            < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}[1h])
+            unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.1
             or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
             and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback"} > 0
-            unless on (job, bot, channel) (
-              window:bot_rate:upper_bound{kpi="fallback"} < 0.15
-              or window:bot_rate:upper_bound{kpi="fallback",window="7d"} < 0.2
-            )
+            unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="fallback"} < 0.15
+            and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="fallback"}[7d:10m])
           )
         for: 10m
         keep_firing_for: 10m
@@ -317,7 +327,7 @@ groups:
           )
         labels:
           kpi: abandonment
-      # The usual total for that sample. The exporter learns it for each hour of the week.
+      # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
           sum by (job, bot, channel, window) (
@@ -379,16 +389,17 @@ groups:
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (
-            label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          max by (job, bot, channel, alertname, baseline, severity, window) (
+            label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
           )
         labels:
+          alertname: BotChatsAbandoned
           kpi: abandonment
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
@@ -402,7 +413,8 @@ groups:
         labels:
           kpi: abandonment
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+      # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
           max by (job, bot, channel) (
@@ -418,7 +430,7 @@ groups:
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="abandonment"}))
               )
               / window:bot_baseline:observations{kpi="abandonment"}
-              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
               and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
@@ -426,7 +438,15 @@ groups:
         labels:
           alertname: BotChatsAbandoned
           kpi: abandonment
-      # Fires if the abandonment rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      - record: window:bot_baseline:explained_by_llm
+        expr: |-
+          (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+          / window:bot_baseline:observations{kpi="abandonment"}
+          < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+        labels:
+          kpi: abandonment
+      # Fires if the abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
       - alert: BotChatsAbandoned
         expr: |-
           group by (job, bot, channel) (
@@ -437,7 +457,7 @@ groups:
               + window:bot_baseline:tolerance{kpi="abandonment",window="1d"} / 2
               >= 0.24 * window:bot_baseline:observations{kpi="abandonment",window="1d"}
             )
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotModelErrorsHigh",baseline="learned"}
+            unless window:bot_baseline:explained_by_llm{kpi="abandonment"}
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1
           )
@@ -450,7 +470,7 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
             A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))
@@ -459,9 +479,10 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
           summary: |-
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-      # The abandonment rate, if it is above 30% in a window that has enough engaged chats and whose latest part shows no recovery.
+      # The abandonment rate, if it is above 30% in a window that has enough engaged chats.
+      # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
           sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
@@ -477,24 +498,23 @@ groups:
         expr: |-
           (
             window:bot_baseline:observed{kpi="abandonment"}
-            + 3 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 3)
+            + 4 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 4)
           )
           / window:bot_baseline:observations{kpi="abandonment"}
           and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
         labels:
           kpi: abandonment
-      # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is clearly below.
+      # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
       - alert: BotChatsAbandoned
         expr: |-
           group by (job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="abandonment"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotChatsAbandoned|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}[6h])
+            unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="8h"}[1h]) > 0.15
             or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
             and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment"} > 0
-            unless on (job, bot, channel) (
-              window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
-              or window:bot_rate:upper_bound{kpi="abandonment",window="7d"} < 0.3
-            )
+            unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
+            and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="abandonment"}[7d:10m])
           )
         for: 15m
         keep_firing_for: 10m

@@ -31,7 +31,7 @@ groups:
           )
         labels:
           kpi: negative_feedback
-      # The usual total for that sample. The exporter learns it for each hour of the week.
+      # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
           sum by (job, bot, channel, window) (
@@ -96,16 +96,17 @@ groups:
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (
-            label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          max by (job, bot, channel, alertname, baseline, severity, window) (
+            label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
           )
         labels:
+          alertname: BotNegativeFeedbackHigh
           kpi: negative_feedback
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
@@ -122,7 +123,8 @@ groups:
         labels:
           kpi: negative_feedback
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+      # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
           max by (job, bot, channel) (
@@ -139,7 +141,7 @@ groups:
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="negative_feedback"}))
               )
               / window:bot_baseline:observations{kpi="negative_feedback"}
-              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
               and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
@@ -147,7 +149,18 @@ groups:
         labels:
           alertname: BotNegativeFeedbackHigh
           kpi: negative_feedback
-      # Fires if the negative feedback rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      - record: window:bot_baseline:explained_by_llm
+        expr: |-
+          (
+            window:bot_baseline:observed{kpi="negative_feedback"}
+            - window:bot_baseline:expected{kpi="negative_feedback"}
+          )
+          / window:bot_baseline:observations{kpi="negative_feedback"}
+          < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+        labels:
+          kpi: negative_feedback
+      # Fires if the negative feedback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
       - alert: BotNegativeFeedbackHigh
         expr: |-
           group by (job, bot, channel) (
@@ -158,7 +171,7 @@ groups:
               + window:bot_baseline:tolerance{kpi="negative_feedback",window="1d"} / 2
               >= 0.32 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
             )
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotModelErrorsHigh",baseline="learned"}
+            unless window:bot_baseline:explained_by_llm{kpi="negative_feedback"}
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1
           )
@@ -171,15 +184,16 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
           summary: |-
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-      # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings and whose latest part shows no recovery.
+      # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings, unless very few chats cause it.
+      # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
           sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
@@ -188,6 +202,8 @@ groups:
           / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
           and sum by (job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
           and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
+          unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
+          < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
         labels:
           kpi: negative_feedback
       # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -195,26 +211,23 @@ groups:
         expr: |-
           (
             window:bot_baseline:observed{kpi="negative_feedback"}
-            + 3 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 3)
+            + 4 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 4)
           )
           / window:bot_baseline:observations{kpi="negative_feedback"}
           and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
         labels:
           kpi: negative_feedback
-      # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is clearly below.
+      # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is certainly below 30% or has stayed below the threshold for 7d.
       - alert: BotNegativeFeedbackHigh
         expr: |-
           group by (job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotNegativeFeedbackHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
-            unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
-            < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}[1d])
+            unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.2
             or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
             and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
-            unless on (job, bot, channel) (
-              window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
-              or window:bot_rate:upper_bound{kpi="negative_feedback",window="7d"} < 0.4
-            )
+            unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
+            and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}[7d:10m])
           )
         for: 30m
         keep_firing_for: 10m

@@ -31,7 +31,7 @@ groups:
           )
         labels:
           kpi: handover
-      # The usual total for that sample. The exporter learns it for each hour of the week.
+      # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
           sum by (job, bot, channel, window) (
@@ -93,16 +93,17 @@ groups:
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (
-            label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          max by (job, bot, channel, alertname, baseline, severity, window) (
+            label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
           )
         labels:
+          alertname: BotHandoverRateHigh
           kpi: handover
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
@@ -116,7 +117,8 @@ groups:
         labels:
           kpi: handover
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+      # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
           max by (job, bot, channel) (
@@ -132,7 +134,7 @@ groups:
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="handover"}))
               )
               / window:bot_baseline:observations{kpi="handover"}
-              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
               and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
@@ -140,13 +142,21 @@ groups:
         labels:
           alertname: BotHandoverRateHigh
           kpi: handover
-      # Fires if the chat handover rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      - record: window:bot_baseline:explained_by_llm
+        expr: |-
+          (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+          / window:bot_baseline:observations{kpi="handover"}
+          < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+        labels:
+          kpi: handover
+      # Fires if the chat handover rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
       - alert: BotHandoverRateHigh
         expr: |-
           group by (job, bot, channel) (
             window:bot_baseline:deviation{kpi="handover"} > 1
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotModelErrorsHigh",baseline="learned"}
+            unless window:bot_baseline:explained_by_llm{kpi="handover"}
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1
           )
@@ -159,7 +169,7 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
             Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))
@@ -168,25 +178,31 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: |-
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-      # The chat handover rate, if it is above 30% in a window that has enough chats and whose latest part shows no recovery.
+      # The chat handover rate, if it is above 30% in a window that has enough chats, unless the bot reaches 24% on ordinary days.
+      # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
-          sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-          / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
-          and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
-          or sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
-          / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
-          unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-          / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
-          and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-          unless (
+          (
             sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+            / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
+            and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+            or sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
+            / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
+            unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
+            / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
+            and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
+            unless (
+              sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
+              / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
+              and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+            )
+            and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
           )
-          and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
+          unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
+          + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
+          >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
         labels:
           kpi: handover
       # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -194,28 +210,23 @@ groups:
         expr: |-
           (
             window:bot_baseline:observed{kpi="handover"}
-            + 3 * sqrt(window:bot_baseline:observed{kpi="handover"} + 3)
+            + 4 * sqrt(window:bot_baseline:observed{kpi="handover"} + 4)
           )
           / window:bot_baseline:observations{kpi="handover"}
           and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
         labels:
           kpi: handover
-      # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot's usual rate is near or above that threshold, and then until it is clearly below.
+      # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
       - alert: BotHandoverRateHigh
         expr: |-
           group by (job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="handover"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname=~"BotHandoverRateHigh|BotModelErrorsHigh",alertstate="firing",baseline="learned"}[1d])
-            unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
-            + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
-            >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
+            unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
+            unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.15
             or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window="7d"}
-            < 0.24 * window:bot_baseline:observations{kpi="handover",window="7d"}
-            unless on (job, bot, channel) (
-              window:bot_rate:upper_bound{kpi="handover"} < 0.225
-              or window:bot_rate:upper_bound{kpi="handover",window="7d"} < 0.3
-            )
+            and on (job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
+            unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
+            and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="handover"}[7d:10m])
           )
         for: 10m
         keep_firing_for: 10m
@@ -234,7 +245,8 @@ groups:
             or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
-      # The windows in which, even with 3 more, the handovers are below 33% of the usual number and half that of an ordinary low day.
+      # The windows that have less than 33% of the usual handovers, minus 3 for chance.
+      # That share is lower for a bot whose rate varies much from day to day.
       - record: window:bot_baseline:far_below_usual
         expr: |-
           window:bot_baseline:observed{kpi="handover"}
@@ -248,7 +260,7 @@ groups:
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (
+          max by (job, bot, channel, alertname, baseline, severity, window) (
             label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")

@@ -31,7 +31,7 @@ groups:
           )
         labels:
           kpi: llm_errors
-      # The usual total for that sample. The exporter learns it for each hour of the week.
+      # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
           sum by (job, bot, channel, window) (
@@ -93,7 +93,7 @@ groups:
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (
+          max by (job, bot, channel, alertname, baseline, severity, window) (
             label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -117,7 +117,8 @@ groups:
         labels:
           kpi: llm_errors
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+      # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
           max by (job, bot, channel) (
@@ -133,7 +134,7 @@ groups:
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="llm_errors"}))
               )
               / window:bot_baseline:observations{kpi="llm_errors"}
-              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
               and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
@@ -141,7 +142,18 @@ groups:
         labels:
           alertname: BotModelErrorsHigh
           kpi: llm_errors
-      # Fires if the LLM error rate is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+      # The rise in other rates that reported LLM errors explain, which is 2 times their own rise. Other alerts read this series.
+      - record: window:bot_llm_errors:impact
+        expr: |-
+          2 * sum by (job, bot, window) (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+          / (sum by (job, bot, window) (window:bot_baseline:observations{kpi="llm_errors"}) > 0)
+          and on (job, bot) (
+            window:bot_alert:fired_ratio{kpi="llm_errors",window="7d",severity!="info"}
+            or ALERTS{alertname="BotModelErrorsHigh",severity!="info"}
+          )
+        labels:
+          kpi: llm_errors
+      # Fires if the LLM error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
       - alert: BotModelErrorsHigh
         expr: |-
           group by (job, bot, channel) (
@@ -164,7 +176,7 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
             A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))
@@ -173,9 +185,10 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
           summary: |-
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-      # The LLM error rate, if it is above 10% in a window that has enough LLM calls and whose latest part shows no recovery.
+      # The LLM error rate, if it is above 10% in a window that has enough LLM calls.
+      # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
           sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
@@ -199,13 +212,13 @@ groups:
         expr: |-
           (
             window:bot_baseline:observed{kpi="llm_errors"}
-            + 3 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 3)
+            + 4 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 4)
           )
           / window:bot_baseline:observations{kpi="llm_errors"}
           and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
         labels:
           kpi: llm_errors
-      # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is clearly below.
+      # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is certainly below 7.5% or has stayed below the threshold for 7d.
       - alert: BotModelErrorsHigh
         expr: |-
           group by (job, bot, channel) (
@@ -213,10 +226,8 @@ groups:
             unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
             or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
             and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors"} > 0
-            unless on (job, bot, channel) (
-              window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
-              or window:bot_rate:upper_bound{kpi="llm_errors",window="7d"} < 0.1
-            )
+            unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
+            and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="llm_errors"}[7d:10m])
           )
         for: 5m
         keep_firing_for: 10m

@@ -103,7 +103,7 @@ groups:
           )
         labels:
           kpi: csat
-      # The usual total for that sample. The exporter learns it for each hour of the week.
+      # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
           sum by (job, bot, channel, window) (
@@ -160,16 +160,17 @@ groups:
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, window) (
-            label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
-            or label_replace(count_over_time(ALERTS{alertname=~"BotCSATDropped|BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+          max by (job, bot, channel, alertname, baseline, severity, window) (
+            label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+            or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
           )
         labels:
+          alertname: BotCSATDropped
           kpi: csat
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
@@ -183,7 +184,8 @@ groups:
         labels:
           kpi: csat
       # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
-      # since the alert began that is close to usual, and whose sample is large enough to rule out the incident's size.
+      # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+      # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
           max by (job, bot, channel) (
@@ -196,7 +198,7 @@ groups:
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="csat"}))
               )
               / window:bot_baseline:observations{kpi="csat"}
-              < ignoring (window) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
+              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
               and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
@@ -204,12 +206,19 @@ groups:
         labels:
           alertname: BotCSATDropped
           kpi: csat
-      # Fires if the average CSAT rating is worse than usual in a window that no earlier alert explains, and then until it has recovered.
+      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      - record: window:bot_baseline:explained_by_llm
+        expr: |-
+          (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
+          / window:bot_baseline:observations{kpi="csat"} / 4
+          < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+        labels:
+          kpi: csat
+      # Fires if the average CSAT rating is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
       - alert: BotCSATDropped
         expr: |-
           group by (job, bot, channel) (
-            window:bot_baseline:deviation{kpi="csat"} > 1
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotModelErrorsHigh",baseline="learned"}
+            window:bot_baseline:deviation{kpi="csat"} > 1 unless window:bot_baseline:explained_by_llm{kpi="csat"}
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1
           )
@@ -222,13 +231,13 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
           summary: |-
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1)
+            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.7)
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
             / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
             / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
