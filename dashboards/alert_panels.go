@@ -24,12 +24,13 @@ var (
 	alertState  = metric.OneOf("alertstate", "pending", "firing")
 	severity    = metric.OneOf("severity", "critical", "warning", "info")
 	alertModule = metric.Label{Name: "module"} // our rules set this label to the UID of the alert's dashboard, without "bot-"
-	alertWindow = metric.Label{Name: "window"} // tells the rules of one alert apart
+	// alertWindow and alertBaseline tell the rules of one alert apart.
+	alertWindow, alertBaseline = metric.Label{Name: "window"}, metric.Label{Name: "baseline"}
 	// alertSegment and alertTool say what an alert is about, if that is less than a whole bot.
 	alertSegment, alertTool = metric.Label{Name: "segment"}, metric.Label{Name: "tool"}
 
 	alertLabels = []metric.Label{
-		alertName, alertState, severity, alertModule, alertWindow, metric.Bot, metric.Channel, alertSegment, alertTool,
+		alertName, alertState, severity, alertModule, alertWindow, alertBaseline, metric.Bot, metric.Channel, alertSegment, alertTool,
 	}
 	alerts            = &metric.Def{Name: "ALERTS", Type: metric.TypeGauge, Labels: alertLabels}
 	alertsActiveSince = &metric.Def{Name: "ALERTS_FOR_STATE", Type: metric.TypeGauge, Labels: alertLabels} // the value is a Unix time
@@ -68,21 +69,23 @@ func (b *board) alertCount() *panel {
 		noValue("Alert rules are not loaded")
 }
 
-// alertRule is a label with an alert's name and window, which identify one of its rules. Its hidden
-// column displays the length of the time range that the link of a firing alert opens.
+// alertRule is a label with an alert's name, baseline and window, which identify one of its rules. For an alert in
+// [rules.IncidentWindows], it has only that window. Its hidden column displays the length of the time range that
+// the link of a firing alert opens.
 var alertRule = metric.Label{Name: "rule"}
 
 // rangeMappings maps the values of alertRule to time ranges.
 func (b *board) rangeMappings() []dashboard.ValueMapping {
-	ranges := map[string]string{}
+	ranges := rules.IncidentWindowRanges()
 	for _, a := range b.alertRules {
-		if a.Range() > rules.IncidentRange {
-			ranges[a.Name+" "+a.Window] = a.Range().String()
-		}
+		rule := a.Name + " " + a.Labels[alertBaseline.Name] + " " + a.Window
+		ranges[rule] = max(ranges[rule], a.Range())
 	}
 	var longer []string
 	for _, rule := range slices.Sorted(maps.Keys(ranges)) {
-		longer = append(longer, rule, ranges[rule])
+		if ranges[rule] > rules.IncidentRange {
+			longer = append(longer, rule, ranges[rule].String())
+		}
 	}
 	return []dashboard.ValueMapping{valueMapping(longer...), anyTextAs(rules.IncidentRange.String())}
 }
@@ -118,8 +121,11 @@ func (b *board) alertList() *panel {
 		labelColumn("Runbook", alertState, b.runbookCell()...)
 
 	subject := []metric.Label{alertName, metric.Bot, metric.Channel, alertSegment, alertTool}
-	since := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each()).Lowest(subject...).
-		JoinLabels(alertRule, alertName, alertWindow).Min(append(subject, severity, alertModule, alertRule, alertState)...)
+	byRule := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each()).Lowest(subject...).
+		JoinLabels(alertRule, alertName, alertBaseline, alertWindow)
+	windows := rules.IncidentWindows().Lowest(subject...).JoinLabels(alertRule, alertWindow)
+	since := byRule.MulCopying(alertRule, windows, subject...).OrIgnoring(alertRule, byRule).
+		Min(append(subject, severity, alertModule, alertRule, alertState)...)
 	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, everything).DefaultLabel(metric.Channel, everything),
 		unit("time:[since] MMM D, HH:mm"), cellWidth(160))
 

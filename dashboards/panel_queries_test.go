@@ -42,7 +42,11 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 func TestQueriesAreShort(t *testing.T) {
 	var lengths []int
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
-		if strings.Contains(where, "/Firing alerts/") || strings.Contains(where, "/Alert history") { // these also build their links
+		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the time range of each link
+			require.LessOrEqual(t, len(q.Expr), 1300, where)
+			return
+		}
+		if strings.Contains(where, "/Alert history") { // these queries also build their links
 			require.LessOrEqual(t, len(q.Expr), 450, where)
 			return
 		}
@@ -108,8 +112,8 @@ func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	anchored := 0
 	forEachQuery(t, cfg, func(where string, q prometheus.Dataquery) {
 		for _, s := range selectors(t, q.Expr) {
-			if s.Name != alerts.Name && s.Name != alertsActiveSince.Name && s.Name != rulesEvaluated.Name && s.Name != self.BuildInfo.Name &&
-				!strings.HasPrefix(s.Name, "budget:") { // the rules apply the selector
+			if s.Name != alerts.Name && s.Name != alertsActiveSince.Name && s.Name != self.BuildInfo.Name &&
+				!strings.Contains(s.Name, ":") { // the rules apply the selector
 				require.True(t, slices.ContainsFunc(s.LabelMatchers, func(m *labels.Matcher) bool { return m.Name == "namespace" && m.Value == "bots" }), "%s: %s", where, q.Expr)
 			}
 			if s.Anchored {

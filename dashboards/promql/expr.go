@@ -173,9 +173,9 @@ func (e Expr) WithLabel(l metric.Label, value string) Expr {
 	return e
 }
 
-// JoinLabels sets a label to the values of two others, separated by a space.
-func (e Expr) JoinLabels(to, first, second metric.Label) Expr {
-	e = e.wrap("label_join(", fmt.Sprintf(`, %s, " ", %s, %s)`, quote(to.Name), quote(first.Name), quote(second.Name)))
+// JoinLabels sets a label to the values of others, separated by spaces.
+func (e Expr) JoinLabels(to metric.Label, from ...metric.Label) Expr {
+	e = e.wrap("label_join(", fmt.Sprintf(`, %s, " ", "%s")`, quote(to.Name), strings.Join(labelNames(from), `", "`)))
 	e.labels = slices.Sorted(slices.Values(append(slices.Clone(e.labels), to.Name)))
 	return e
 }
@@ -237,6 +237,11 @@ func (e Expr) Compare(op string, o Expr) Expr { return binary(e, op, o, precComp
 // Or returns the series of e, and the series of o that have no match in e. The operands may have
 // different labels.
 func (e Expr) Or(o Expr) Expr { return e.match("or", o, precOr, nil) }
+
+// OrIgnoring is like [Expr.Or], but series also match if they differ in the label l.
+func (e Expr) OrIgnoring(l metric.Label, o Expr) Expr {
+	return e.match("or ignoring ("+l.Name+")", o, precOr, nil)
+}
 
 // Union joins one or more expressions with [Expr.Or].
 func Union(list ...Expr) Expr {

@@ -22,6 +22,13 @@ func (e Expr) CompareOn(op string, o Expr, on ...metric.Label) Expr {
 // DivIgnoring returns e / o, and matches series like [Expr.AddIgnoring].
 func (e Expr) DivIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("/", l, o, precMul) }
 
+// MulCopying returns e * o for the series that match on the given labels. Both sides have the label l, and the
+// result takes its value from o.
+func (e Expr) MulCopying(l metric.Label, o Expr, on ...metric.Label) Expr {
+	names := labelNames(on)
+	return e.match("* on ("+strings.Join(names, ", ")+") group_left ("+l.Name+")", o, precMul, names)
+}
+
 func (e Expr) ignoring(op string, l metric.Label, o Expr, prec precedence) Expr {
 	return e.match(op+" ignoring ("+l.Name+") group_left ()", o, prec, o.labels)
 }

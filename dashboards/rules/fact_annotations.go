@@ -13,6 +13,10 @@ const (
 	ratingFormat  = `printf "%.2f"`
 )
 
+// quotedDeviation is the deviation above which a notification can refer to a window. It is below 1, because the
+// window that started an alert is often slightly below its threshold again when the notification is sent.
+const quotedDeviation = 0.7
+
 // facts describes a summary such as "Bot shop on web: 41 of 120 chats had a handover in the last 3h, where 15 are usual."
 type facts struct {
 	prefix string // names the subject

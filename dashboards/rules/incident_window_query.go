@@ -1,0 +1,26 @@
+package rules
+
+import (
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+)
+
+// IncidentWindows returns a query with the value 1 for each alert that fires because a KPI differs from its usual value.
+// Its label window has the shortest unusual window, to which the alert's notification also refers.
+func IncidentWindows() promql.Expr {
+	each := func(d *metric.Def) promql.Expr { return promql.Scope{}.Of(d).Each() }
+	subject := []metric.Label{promql.Job, metric.Bot, metric.Channel, collectors.Tool, collectors.Segment, segmentOutcome, collectors.BaselineKPI}
+	unusual := each(deviationSeries).Where(">", quotedDeviation).Or(each(lowSeries))
+	shortest := each(increaseOf(collectors.BaselineObservations)).And(unusual).Lowest(subject...)
+	return each(ongoingSeries).MulCopying(alertWindow, shortest, subject...).Aggregate("group", append(subject, alertName, alertWindow)...)
+}
+
+// IncidentWindowRanges maps each window of [IncidentWindows] to the time range that a link should open.
+func IncidentWindowRanges() map[string]Duration {
+	ranges := map[string]Duration{}
+	for _, w := range usualWindows {
+		ranges[w.length.String()] = rangeFor(w.length)
+	}
+	return ranges
+}
