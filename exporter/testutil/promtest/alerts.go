@@ -62,6 +62,25 @@ func (e *Evaluation) Alerts() (list []Alert) {
 	return list
 }
 
+// ActiveSince returns the series ALERTS_FOR_STATE, whose value is the Unix time at which an alert became pending.
+func (e *Evaluation) ActiveSince() (history History) {
+	for _, r := range e.rules.list {
+		if r.Alert == "" {
+			continue
+		}
+		for _, out := range e.outputs[r] {
+			series := e.newSeries(labels.NewBuilder(out.result.Metric).Set(model.MetricNameLabel, "ALERTS_FOR_STATE").Labels())
+			for step, state := range out.alert.states {
+				if state.active {
+					series.Floats[step].F = float64(e.timeOf(state.first).Unix())
+				}
+			}
+			history = append(history, series)
+		}
+	}
+	return history
+}
+
 // Annotation expands an annotation as it was at the given time, or at the nearest time at which the alert fired.
 func (a Alert) Annotation(t testing.TB, name string, at time.Time) string {
 	t.Helper()

@@ -121,3 +121,11 @@ func TestRulesDoNotSeeSamplesBeyondTheRetention(t *testing.T) {
 	server.Retention = 12 * time.Hour
 	assert.Empty(t, rules.Evaluate(t, history, server).Alerts())
 }
+
+func TestAlertIsActiveSinceItLastBecamePending(t *testing.T) {
+	var history History
+	history.Load(t, time.Minute, `level{kpi="a"} 9 9 0 9 9 9 0 9 0x4`)
+	since := LoadRules(t, exampleFiles, "Plain").Evaluate(t, history, Server{From: minute(0), Until: minute(12)}).ActiveSince()
+	require.InDelta(t, minute(3).Unix(), since.At(t, "ALERTS_FOR_STATE", minute(10))[0].F, 0)
+	require.Empty(t, since.At(t, "ALERTS_FOR_STATE", minute(11)))
+}

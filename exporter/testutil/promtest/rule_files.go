@@ -65,6 +65,13 @@ func LoadRules(t testing.TB, files map[string][]byte, alertNames string) *Rules 
 	return &Rules{list: list, stages: stages(list)}
 }
 
+// LoadAllRules is like [LoadRules], but selects every alerting rule and every recording rule.
+func LoadAllRules(t testing.TB, files map[string][]byte) *Rules {
+	t.Helper()
+	list := parseRules(t, files)
+	return &Rules{list: list, stages: stages(list)}
+}
+
 // Reads reports whether the expression of any rule selects the series.
 func (rs *Rules) Reads(series labels.Labels) bool {
 	for _, r := range rs.list {
