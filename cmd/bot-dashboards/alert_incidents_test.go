@@ -1,27 +1,26 @@
 package main
 
 import (
-	"bufio"
+	"cmp"
 	"fmt"
-	"os"
-	"os/exec"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/prometheus/common/model"
+	"github.com/prometheus/prometheus/promql/parser"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/dashboards/rules"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
 // incident is a problem of one bot that makes an alerting rule fire. It lasts until the present.
 type incident struct {
-	rule   string        // the alert's key, followed by the rule's window and baseline labels if it has them
-	length time.Duration // how long ago the problem began
-	series []growth
+	rule    string        // the alert's key, followed by the rule's label window or baseline if it has one
+	variant string        // distinguishes the incidents of one rule
+	length  time.Duration // how long ago the problem began
+	series  []growth
 
 	// The chart shows the incident if the line named value ends above the reference, or below it.
 	value, reference string
@@ -84,50 +83,61 @@ func trafficStop(window string, length time.Duration, messages float64) incident
 		series: []growth{{messagesOfUsers, messages, 0}}}
 }
 
-// unusualIncidents returns an incident for each default rule that compares with usual values. The
-// traffic is set so that every window has the same number of events.
-func unusualIncidents() []incident {
-	var list []incident
-	for _, a := range rules.AlertRules(rules.Defaults()) {
-		if a.Labels["baseline"] != "usual" {
-			continue
+// baselineCounters returns the counters of a KPI with n observations per hour, whose average changes from its usual value.
+func baselineCounters(labels string, n, usual, during, variance float64) []growth {
+	const tolerance = 0.03
+	series := func(d *metric.Def) string { return d.Name + "{" + labels + "}" }
+	return []growth{
+		steady(series(collectors.BaselineObservations), n),
+		{series(collectors.BaselineObserved), usual * n, during * n},
+		steady(series(collectors.BaselineExpected), usual*n),
+		steady(series(collectors.BaselineVariance), variance*n),
+		steady(series(collectors.BaselineTolerance), tolerance*n),
+	}
+}
+
+// unusualIncidents returns incidents of various lengths for each rule that fires if a KPI is worse than usual.
+func unusualIncidents() (list []incident) {
+	for _, window := range []time.Duration{20 * time.Minute, time.Hour, 3 * time.Hour, 8 * time.Hour, oneDay, 3 * oneDay} {
+		for _, i := range unusualIn(window) {
+			i.variant = model.Duration(window).String()
+			i.length = cmp.Or(i.length, window*9/10)
+			i.value = cmp.Or(i.value, "rate")
+			i.reference = cmp.Or(i.reference, lastWeekLine)
+			list = append(list, i)
 		}
-		parsed, _ := model.ParseDuration(a.Window)
-		window := time.Duration(parsed)
-		n, few := 300/window.Hours(), 8/window.Hours() // events per hour
-		i := incident{rule: a.Key + " " + a.Window + " usual", length: window * 5 / 6, value: "rate", reference: lastWeekLine}
-		// A rate rises from 10% to 35%.
-		good := func(series string) growth { return growth{series, 0.9 * n, 0.65 * n} }
-		bad := func(series string) growth { return growth{series, 0.1 * n, 0.35 * n} }
-		switch a.Key {
-		case "BotHandoverRateHigh":
-			i.series = []growth{steady(startedChats, n), bad(handoverChats)}
-		case "BotFallbackRateHigh":
-			i.series = []growth{steady(messagesOfBot, n), bad(fallbackReplies)}
-		case "BotChatsAbandoned":
-			i.series = []growth{good(containedChats), bad(abandonedChats)}
-		case "BotNegativeFeedbackHigh":
-			for _, name := range []string{"bot_feedback_total", "bot_feedback_ratings"} {
-				i.series = append(i.series, good(name+`{rating="positive"}`), bad(name+`{rating="negative"}`))
-			}
-			i.below = true // the chart shows the positive rate
-		case "BotCSATDropped":
-			i.series = []growth{steady(csatRatings, n), {csatPoints, 4.2 * n, 2.8 * n}}
-			i.value, i.below = "CSAT score", true
-		case "BotModelErrorsHigh": // all calls fail, but they are too few for the fixed threshold
-			i.series = []growth{{goodLLMCalls, few, 0}, {badLLMCalls, 0, few}}
-			i.value, i.reference = "failed calls", ownStart
-		case "BotToolErrorsHigh":
-			i.series = []growth{{goodToolCalls, few, 0}, {badToolCalls, 0, few}}
-			i.value, i.reference = "failed calls", ownStart
-		case "BotSegmentUnhealthy":
-			i = segmentIncident(a.Window+" usual", i.length, 3*n)
-		default:
-			continue // TestEveryKPIAlertHasAnIncident reports the rule
-		}
-		list = append(list, i)
 	}
 	return list
+}
+
+// unusualIn returns incidents whose variance is so high that it takes about the given window to prove them.
+func unusualIn(window time.Duration) []incident {
+	n, few := 300/window.Hours(), 8/window.Hours() // events per hour
+	// A rate rises from 3% to 19%, which is below all fixed thresholds.
+	good := func(series string) growth { return growth{series, 0.97 * n, 0.81 * n} }
+	bad := func(series string) growth { return growth{series, 0.03 * n, 0.19 * n} }
+	rise := func(labels string, series ...growth) []growth {
+		return append(series, baselineCounters(labels, n, 0.03, 0.19, 0.15)...)
+	}
+	// All calls fail, but they are too few for the fixed threshold.
+	failure := func(labels, good, bad string) []growth {
+		return append(baselineCounters(labels, few, 0, 1, 0.02), growth{good, few, 0}, growth{bad, 0, few})
+	}
+	segment := segmentIncident("learned", window*3/5, n)
+	segment.series = append(segment.series, baselineCounters(`kpi="segment_outcome",segment="acme & co",outcome="abandoned"`, n, 0.07, 0.3, 0.03)...)
+	return []incident{
+		{rule: "BotHandoverRateHigh learned", series: rise(`kpi="handover"`, steady(startedChats, n), bad(handoverChats))},
+		{rule: "BotFallbackRateHigh learned", series: rise(`kpi="fallback"`, steady(messagesOfBot, n), bad(fallbackReplies))},
+		{rule: "BotChatsAbandoned learned", series: rise(`kpi="abandonment"`, good(containedChats), bad(abandonedChats))},
+		{rule: "BotNegativeFeedbackHigh learned", below: true, series: rise(`kpi="negative_feedback"`, // the chart shows the positive rate
+			good(`bot_feedback_total{rating="positive"}`), bad(`bot_feedback_total{rating="negative"}`),
+			good(`bot_feedback_ratings{rating="positive"}`), bad(`bot_feedback_ratings{rating="negative"}`))},
+		{rule: "BotCSATDropped learned", value: "CSAT score", below: true,
+			series: append(baselineCounters(`kpi="csat"`, n, 4.2, 2.8, 14), steady(csatRatings, n), growth{csatPoints, 4.2 * n, 2.8 * n})},
+		{rule: "BotModelErrorsHigh learned", value: "failed calls", reference: ownStart, series: failure(`kpi="llm_errors"`, goodLLMCalls, badLLMCalls)},
+		{rule: "BotToolErrorsHigh learned", value: "failed calls", reference: ownStart, series: failure(`kpi="tool_errors",tool="search"`, goodToolCalls, badToolCalls)},
+		segment,
+	}
 }
 
 // segmentIncident raises the abandonment rate of one of two segments from 7% to 30%.
@@ -141,12 +151,13 @@ func segmentIncident(window string, length time.Duration, chats float64) inciden
 	}}
 }
 
-// incidents has one entry for each rule of the KPI alerts. Most began only just long enough ago for
+// incidents has an entry for each rule of the KPI alerts. Most began only just long enough ago for
 // the rule to fire, so a chart that omits the latest minutes does not show them.
 var incidents = append(unusualIncidents(), []incident{
-	{rule: "BotHandoverRateHigh 1h", value: "rate", reference: thresholdLine, length: 40 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
-	{rule: "BotHandoverRateHigh 1d", value: "handovers", reference: ownStart, length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
-	{rule: "BotHandoverFell", value: "rate", reference: lastWeekLine, length: 95 * time.Minute, below: true, series: []growth{steady(startedChats, 200), {handoverChats, 24, 0}}},
+	{rule: "BotHandoverRateHigh fixed", variant: "1h", value: "rate", reference: thresholdLine, length: 40 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
+	{rule: "BotHandoverRateHigh fixed", variant: "1d", value: "handovers", reference: ownStart, length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
+	{rule: "BotHandoverFell learned", value: "rate", reference: lastWeekLine, length: 3 * time.Hour, below: true,
+		series: append(baselineCounters(`kpi="handover"`, 200, 0.12, 0, 0.1), steady(startedChats, 200), growth{handoverChats, 24, 0})},
 	{rule: "BotHandoverWaitLong", value: "p75", reference: thresholdLine, length: 35 * time.Minute, series: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0")},
 	{rule: "BotHandoverWaitingNow now", value: "longest wait", reference: thresholdLine, length: 35 * time.Minute, series: []growth{
 		{"bot_handover_oldest_recent_wait_seconds", 0, 3600}, steady(`bot_handover_requests_total{via="takeover"}`, 30),
@@ -160,17 +171,18 @@ var incidents = append(unusualIncidents(), []incident{
 	silence("45m", 46*time.Minute, 30),
 	silence("1d", 25*time.Hour, 0.5),
 	{rule: "BotAnswersSlow", value: "p90", reference: thresholdLine, length: 20 * time.Minute, series: slowdown("bot_response_seconds", `sender="bot",`, 300, "2.5", "30.0")},
-	{rule: "BotFallbackRateHigh 1h", value: "rate", reference: thresholdLine, length: 30 * time.Minute, series: []growth{
+	{rule: "BotFallbackRateHigh fixed", variant: "1h", value: "rate", reference: thresholdLine, length: 30 * time.Minute, series: []growth{
 		steady(messagesOfBot, 300), {fallbackReplies, 15, 200},
 	}},
-	{rule: "BotChatsAbandoned 6h", value: "rate", reference: thresholdLine, length: 3 * time.Hour, series: []growth{
+	{rule: "BotChatsAbandoned fixed", variant: "6h", value: "rate", reference: thresholdLine, length: 3 * time.Hour, series: []growth{
 		{containedChats, 36, 12}, {abandonedChats, 4, 28},
 	}},
 
-	{rule: "BotNegativeFeedbackHigh 1d", value: "rate", below: true, reference: thresholdLine, length: 14 * time.Hour, series: []growth{
+	{rule: "BotNegativeFeedbackHigh fixed", variant: "1d", value: "rate", below: true, reference: thresholdLine, length: 14 * time.Hour, series: []growth{
 		{`bot_feedback_ratings{rating="positive"}`, 8, 3}, {`bot_feedback_ratings{rating="negative"}`, 2, 7},
 	}},
 	{rule: "BotCSATLow", value: "CSAT score", reference: thresholdLine, length: 4 * oneDay, below: true, series: []growth{steady(csatRatings, 2), {csatPoints, 8, 6}}},
+	{rule: "BotCSATDropped", value: "CSAT score", reference: lastWeekLine, length: 5 * oneDay, below: true, series: []growth{steady(csatRatings, 2), {csatPoints, 9, 7.6}}},
 	{rule: "BotCSATResponseCollapsed", value: "rate", reference: lastWeekLine, length: 17 * time.Hour, below: true, series: []growth{
 		steady("bot_csat_offered_total", 20), {csatRatings, 8, 1},
 	}},
@@ -180,10 +192,10 @@ var incidents = append(unusualIncidents(), []incident{
 	trafficStop("3h", 185*time.Minute, 20),
 	trafficStop("3d", 4*oneDay, 0.5),
 
-	{rule: "BotModelErrorsHigh 15m", value: "botmodelerrorshigh-15m openai gpt-5", reference: thresholdLine, length: 9 * time.Minute, series: []growth{{goodLLMCalls, 600, 20}, {badLLMCalls, 6, 586}}},
-	{rule: "BotModelErrorsHigh 6h", value: "failed calls", reference: ownStart, length: 2 * time.Hour, series: []growth{{goodLLMCalls, 15, 9}, {badLLMCalls, 0.1, 6}}},
+	{rule: "BotModelErrorsHigh fixed", variant: "15m", value: "botmodelerrorshigh-fixed-15m openai gpt-5", reference: thresholdLine, length: 9 * time.Minute, series: []growth{{goodLLMCalls, 600, 20}, {badLLMCalls, 6, 586}}},
+	{rule: "BotModelErrorsHigh fixed", variant: "6h", value: "failed calls", reference: ownStart, length: 2 * time.Hour, series: []growth{{goodLLMCalls, 15, 9}, {badLLMCalls, 0.1, 6}}},
 	{rule: "BotModelCostHigh", value: "USD", reference: "last week, USD", length: 5 * time.Hour, series: []growth{steady(goodLLMCalls, 60), {llmCost, 1, 10}}},
-	{rule: "BotToolErrorsHigh 1h", value: "bottoolerrorshigh-1h search", reference: thresholdLine, length: 30 * time.Minute, series: []growth{
+	{rule: "BotToolErrorsHigh fixed", variant: "1h", value: "bottoolerrorshigh-fixed-1h search", reference: thresholdLine, length: 30 * time.Minute, series: []growth{
 		{goodToolCalls, 100, 20}, {badToolCalls, 1, 81},
 	}},
 	{rule: "BotBudgetRunningOut", budget: 500, value: "forecast, botbudgetrunningout USD", reference: "budget, botbudgetrunningout USD", series: []growth{
@@ -210,6 +222,9 @@ var incidents = append(unusualIncidents(), []incident{
 
 // tunedIncidents has one entry for each rule that an alert has only if a user has changed its thresholds.
 var tunedIncidents = []incident{
+	{rule: "BotHandoverRateHigh 1h", value: "rate", reference: thresholdLine, length: 45 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
+	{rule: "BotHandoverRateHigh 1d", value: "handovers", reference: ownStart, length: 14 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
+	{rule: "BotHandoverFell", value: "rate", reference: lastWeekLine, length: 95 * time.Minute, below: true, series: []growth{steady(startedChats, 200), {handoverChats, 24, 0}}},
 	{rule: "BotHandoverRateAboveLastWeek last week", value: "rate", reference: lastWeekLine, length: 4 * time.Hour, series: []growth{steady(startedChats, 60), {handoverChats, 3, 15}}},
 	segmentIncident("1h", 80*time.Minute, 400),
 	segmentIncident("12h", 11*time.Hour, 30),
@@ -227,25 +242,32 @@ var incidentsEnd = time.Date(2026, 3, 18, 17, 58, 0, 0, time.UTC)
 // incidentChannel is the channel that has the problem. Its name must be escaped in links.
 const incidentChannel = "web & app"
 
-// bot returns the name of the bot that has the incident.
-func (i incident) bot() string { return strings.ReplaceAll(strings.ToLower(i.rule), " ", "-") }
+func (i incident) name() string { return strings.TrimSpace(i.rule + " " + i.variant) }
 
-// writeIncidents writes 15 days of history for the incidents as Prometheus blocks, and returns their
-// directory. A bot without a budget also has a healthy channel with far more traffic, which hides the
-// problem in a chart of the whole bot.
+// bot returns the name of the bot that has the incident.
+func (i incident) bot() string { return strings.ReplaceAll(strings.ToLower(i.name()), " ", "-") }
+
+// writeIncidents writes the result of incidentSeries as a Prometheus block, and returns the data directory.
 func writeIncidents(t *testing.T, all []incident, end time.Time) string {
 	t.Helper()
+	data := t.TempDir()
+	incidentSeries(t, all, end).write(t, data)
+	return data
+}
+
+// incidentSeries returns 15 days of history for the incidents. A bot without a budget also has a healthy
+// channel with far more traffic, which hides the problem in a chart of the whole bot.
+func incidentSeries(t *testing.T, all []incident, end time.Time) seriesSet {
+	t.Helper()
 	const length = 15 * oneDay
-	file, data := filepath.Join(t.TempDir(), "history.txt"), t.TempDir()
-	f, err := os.Create(file)
-	require.NoError(t, err)
-	out := bufio.NewWriter(f)
+	set := seriesSet{}
 	write := func(series, labels string, value func(ago time.Duration) float64) {
 		name, own, _ := strings.Cut(strings.TrimSuffix(series, "}"), "{")
-		series = name + `{job="bots",instance="a"` + strings.TrimSuffix(labels+","+own, ",") + "}"
+		parsed, err := parser.NewParser(parser.Options{}).ParseMetric(name + `{job="bots",instance="a"` + labels + "," + own + "}")
+		require.NoError(t, err)
 		for ago := length; ago >= 0; ago -= time.Minute {
 			if ago <= 3*time.Hour || ago%(3*time.Minute) == 0 { // older samples are sparser to save time
-				fmt.Fprintf(out, "%s %.4f %d\n", series, value(ago), end.Add(-ago).Unix())
+				set.add(parsed, end.Add(-ago), value(ago))
 			}
 		}
 	}
@@ -266,10 +288,5 @@ func writeIncidents(t *testing.T, all []incident, end time.Time) string {
 			}
 		}
 	}
-	fmt.Fprintln(out, "# EOF")
-	require.NoError(t, out.Flush())
-	require.NoError(t, f.Close())
-	proctest.Run(t, exec.Command(proctest.Tool(t, "PROMTOOL"), "tsdb", "create-blocks-from", "--max-block-duration=1500h", "--quiet",
-		"openmetrics", file, data))
-	return data
+	return set
 }

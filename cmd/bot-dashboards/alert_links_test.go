@@ -1,13 +1,9 @@
 package main
 
 import (
-	"fmt"
 	"maps"
 	"net/url"
-	"os"
 	"path"
-	"path/filepath"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -27,25 +23,21 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/grafanatest"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
-	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 // firstScreen is the number of grid lines that Grafana shows without scrolling on a screen of
 // 1366x768 pixels. About 620 pixels remain for the dashboard, and a line takes 38.
 const firstScreen = 16
 
-// kpiRules returns the alerting rules that fire for a bot, keyed like incident.rule. It omits the
-// incident rules, which fire together with the others.
+// kpiRules returns the alerting rules that fire for a bot, keyed like incident.rule.
 func kpiRules(t *testing.T, cfg rules.Config) map[string]*rules.Alert {
 	t.Helper()
 	_, alerts, err := rules.Rules(cfg)
 	require.NoError(t, err)
 	found := map[string]*rules.Alert{}
 	for _, a := range alerts {
-		if a.Incident {
-			continue
-		}
-		name := strings.TrimSpace(a.Key + " " + a.Window + " " + a.Labels["baseline"])
+		name := strings.TrimSpace(a.Key + " " + a.Window + a.Labels["baseline"])
 		// Each budget has its own copy of the rules. Keep the copy for the bot of the rule's incident.
 		budget := a.Labels["budget"]
 		if slices.Contains(a.Expr.Labels(), metric.Bot.Name) && (found[name] == nil || strings.HasPrefix(budget, incident{rule: name}.bot()+" ")) {
@@ -74,6 +66,7 @@ func tunedConfig(t *testing.T) dashboards.Config {
 rules:
   alerts:
     BotHandoverRateHigh: {above: 0.35}
+    BotHandoverFell: {min_count: 25}
     BotCSATDropped: {min_count: 150}
     BotSegmentUnhealthy: {margin: 0.14}
     BotEvaluationScoreDropped: {min_count: 40}
@@ -87,15 +80,16 @@ func TestEveryKPIAlertHasAnIncident(t *testing.T) {
 		for _, i := range list {
 			names = append(names, i.rule)
 		}
-		return names
+		slices.Sort(names)
+		return slices.Compact(names)
 	}
 	defaults := slices.Collect(maps.Keys(kpiRules(t, incidentConfig().Rules)))
-	require.ElementsMatch(t, defaults, ruleNames(incidents), "every rule of a KPI alert needs one entry in incidents")
+	require.ElementsMatch(t, defaults, ruleNames(incidents), "every rule of a KPI alert needs an entry in incidents")
 	tuned := slices.Collect(maps.Keys(kpiRules(t, tunedConfig(t).Rules)))
 	require.Subset(t, ruleNames(slices.Concat(incidents, tunedIncidents)), tuned, "a rule that only tuned alerts have needs an entry in tunedIncidents")
 }
 
-// The test causes every KPI alert in Prometheus, and follows the links from its notification and
+// The test causes every KPI alert, and follows the links from its notification and
 // from the overview. The first screen of the dashboard must have a chart that ends with the incident.
 // The link from the alert history must open a time range that includes the alert.
 func TestAlertLinksOpenAChartOfTheProblem(t *testing.T) {
@@ -103,13 +97,13 @@ func TestAlertLinksOpenAChartOfTheProblem(t *testing.T) {
 	b, active := followAlertLinks(t, incidents, incidentConfig().Rules, dashboards.Defaults())
 
 	t.Run("history", func(t *testing.T) {
-		later := browser{b.api, b.boards, incidentsEnd.Add(5 * oneDay)}
-		for _, name := range []model.LabelValue{"BotSilent", "BotFallbackRateHigh"} {
-			alert := active[slices.IndexFunc(active, func(a v1.Alert) bool { return a.Labels["alertname"] == name })]
+		later := browser{b.history, b.boards, incidentsEnd.Add(5 * oneDay)}
+		for _, name := range []string{"BotSilent", "BotFallbackRateHigh"} {
+			alert := active[slices.IndexFunc(active, func(a promtest.Alert) bool { return a.Name == name })]
 			link, err := url.Parse(later.alertLink(t, "Alert history (last 7 days)", alert))
 			require.NoError(t, err)
 			assert.Equal(t, "/d/bot-chats", link.Path)
-			assert.WithinRange(t, unixMillis(t, link.Query().Get("from")), incidentsEnd.Add(-4*time.Hour), incidentsEnd.Add(-time.Hour))
+			assert.WithinRange(t, unixMillis(t, link.Query().Get("from")), alert.From.Add(-4*time.Hour), alert.From.Add(-time.Hour))
 			assert.WithinRange(t, unixMillis(t, link.Query().Get("to")), incidentsEnd, incidentsEnd.Add(2*time.Hour))
 		}
 	})
@@ -121,52 +115,32 @@ func TestLinksOfTunedAlertsOpenAChartOfTheProblem(t *testing.T) {
 }
 
 // followAlertLinks causes the incidents, and checks the links of their alerts in a subtest for each.
-// It returns a browser for the same Prometheus, and the active alerts.
-func followAlertLinks(t *testing.T, list []incident, cfg rules.Config, boardConfig dashboards.Config) (browser, []v1.Alert) {
+// It returns a browser for the same data, and the firing alerts.
+func followAlertLinks(t *testing.T, list []incident, cfg rules.Config, boardConfig dashboards.Config) (browser, []promtest.Alert) {
 	t.Helper()
-	program := proctest.Tool(t, "PROMETHEUS")
-	dir, data := t.TempDir(), writeIncidents(t, list, incidentsEnd)
-	behind := time.Since(incidentsEnd).Truncate(time.Second)
-	writeImmediateRules(t, dir, cfg, behind)
-	server := startPrometheus(t, program, dir, data, "rule_files: ['"+filepath.Join(dir, "bot-*.yml")+"']")
-	api := server.api(t)
-	server.Until("every rule was evaluated", func() bool { return allRulesEvaluated(t, api) })
-	var active []v1.Alert
-	// Prometheus starts to write the series after two evaluations, and only then can incident rules fire.
-	server.Until("Prometheus wrote the series of every alert", func() bool {
-		written := len(server.query(t, "query", "ALERTS_FOR_STATE", "time", time.Now().Add(-behind)))
-		result, err := api.Alerts(t.Context())
-		require.NoError(t, err)
-		active = result.Alerts
-		return written >= len(active)
-	})
+	const longestWait = time.Hour // of any rule's "for"
+	server := promtest.Server{From: incidentsEnd.Add(-longestWait), Until: incidentsEnd, Interval: time.Minute}
+	evaluation := promtest.LoadAllRules(t, requiredRules(t, cfg)).Evaluate(t, incidentSeries(t, list, incidentsEnd).history(), server)
+	active := slices.DeleteFunc(evaluation.Alerts(), func(a promtest.Alert) bool { return !a.Until.After(incidentsEnd) })
 	boards, err := dashboards.All(boardConfig)
 	require.NoError(t, err)
-	b, byName := browser{api, boards, time.Now().Add(time.Second - behind).Truncate(time.Second)}, kpiRules(t, cfg)
+	b := browser{slices.Concat(evaluation.History(), evaluation.ActiveSince()), boards, incidentsEnd.Add(20 * time.Second)}
+	byName := kpiRules(t, cfg)
 
 	for _, i := range list {
-		t.Run(i.rule, func(t *testing.T) {
+		t.Run(i.name(), func(t *testing.T) {
 			rule := byName[i.rule]
 			alert, ok := findAlert(active, rule, i.bot())
 			require.True(t, ok, "the incident does not cause the alert")
-			requireHeldForPendingPeriod(t, api, rule, i.bot(), incidentsEnd)
-
+			longest := max(3*time.Hour, 10*i.length)
 			t.Run("notification", func(t *testing.T) {
-				b.requireProblemVisible(t, string(alert.Annotations["dashboard_url"]), i, rule)
+				b.requireProblemVisible(t, alert.Annotation(t, "dashboard_url", incidentsEnd), longest, i, rule)
 			})
-			if combined := incidentRule(cfg, rule.Name); combined != nil {
-				t.Run("notification of the incident rule", func(t *testing.T) {
-					sent, ok := findAlert(active, combined, i.bot())
-					require.True(t, ok, "the incident rule does not fire")
-					// Templates ignore the query offset of this test, so this link cannot find the window that fires.
-					// TestEveryAlertFires checks its time range.
-					want, _, _ := strings.Cut(string(alert.Annotations["dashboard_url"]), "from=")
-					got, _, _ := strings.Cut(string(sent.Annotations["dashboard_url"]), "from=")
-					require.Equal(t, want, got)
-				})
-			}
 			t.Run("overview", func(t *testing.T) {
-				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), i, rule)
+				if rule.Labels["baseline"] == "fixed" { // no series says which of the rule's windows fired
+					longest = max(longest, time.Duration(rule.Range()))
+				}
+				b.requireProblemVisible(t, b.alertLink(t, "Firing alerts", alert), longest, i, rule)
 			})
 		})
 	}
@@ -174,74 +148,15 @@ func followAlertLinks(t *testing.T, list []incident, cfg rules.Config, boardConf
 }
 
 // findAlert returns the alert of a rule for a bot.
-func findAlert(active []v1.Alert, rule *rules.Alert, bot string) (v1.Alert, bool) {
+func findAlert(active []promtest.Alert, rule *rules.Alert, bot string) (promtest.Alert, bool) {
 	for _, a := range active {
-		sameLabel := func(name string) bool { return string(a.Labels[model.LabelName(name)]) == rule.Labels[name] }
-		sameRule := string(a.Labels["alertname"]) == rule.Name && sameLabel("window") && sameLabel("baseline")
-		if sameRule && string(a.Labels["bot"]) == bot {
+		sameLabel := func(name string) bool { return a.Labels.Get(name) == rule.Labels[name] }
+		sameRule := a.Name == rule.Name && sameLabel("window") && sameLabel("baseline")
+		if sameRule && a.Labels.Get("bot") == bot {
 			return a, true
 		}
 	}
-	return v1.Alert{}, false
-}
-
-// incidentRule returns the incident rule of an alert, or nil if it has none.
-func incidentRule(cfg rules.Config, name string) *rules.Alert {
-	for _, a := range rules.AlertRules(cfg) {
-		if a.Incident && a.Name == name {
-			return a
-		}
-	}
-	return nil
-}
-
-// writeImmediateRules writes the shipped alerting rules, changed only in their timing. They fire at
-// their first evaluation, and read the data of the given time ago.
-func writeImmediateRules(t *testing.T, dir string, cfg rules.Config, behind time.Duration) {
-	t.Helper()
-	files, err := rules.Generate(cfg)
-	require.NoError(t, err)
-	pending, interval := regexp.MustCompile(`(?m)^ +for: .*\n`), regexp.MustCompile(`(?m)^( +)interval: .*`)
-	for name, text := range files {
-		if path.Dir(name) == "prometheus/rules" && path.Base(name) != "bot-recorded.yml" { // dashboards must not need this optional file
-			text = interval.ReplaceAll(pending.ReplaceAll(text, nil), fmt.Appendf(nil, "${1}interval: 5s\n${1}query_offset: %s", model.Duration(behind)))
-			require.NoError(t, os.WriteFile(filepath.Join(dir, path.Base(name)), text, 0o600))
-		}
-	}
-}
-
-// requireHeldForPendingPeriod checks that the rule would also fire with its pending period ("for").
-func requireHeldForPendingPeriod(t *testing.T, api v1.API, rule *rules.Alert, bot string, end time.Time) {
-	t.Helper()
-	expr, err := rule.Expr.PromQL()
-	require.NoError(t, err)
-	pending := time.Duration(rule.For)
-	result, _, _, err := api.QueryRange(t.Context(), expr, v1.Range{Start: end.Add(-pending), End: end, Step: time.Minute})
-	require.NoError(t, err)
-	require.True(t, slices.ContainsFunc(result.(model.Matrix), func(s *model.SampleStream) bool {
-		return string(s.Metric["bot"]) == bot && len(s.Values) > int(pending/time.Minute)
-	}), "the rule's condition must be true for its whole pending period; lengthen the incident")
-}
-
-func allRulesEvaluated(t *testing.T, api v1.API) bool {
-	t.Helper()
-	loaded, err := api.Rules(t.Context(), nil)
-	require.NoError(t, err)
-	for _, g := range loaded.Groups {
-		for _, rule := range g.Rules {
-			switch r := rule.(type) {
-			case v1.AlertingRule:
-				if require.Empty(t, r.LastError, r.Name); r.LastEvaluation.IsZero() {
-					return false
-				}
-			case v1.RecordingRule:
-				if require.Empty(t, r.LastError, r.Name); r.LastEvaluation.IsZero() {
-					return false
-				}
-			}
-		}
-	}
-	return len(loaded.Groups) > 0
+	return promtest.Alert{}, false
 }
 
 func unixMillis(t *testing.T, text string) time.Time {
@@ -251,11 +166,11 @@ func unixMillis(t *testing.T, text string) time.Time {
 	return time.UnixMilli(ms)
 }
 
-// browser follows links between dashboards, and sends Prometheus the queries that Grafana would send.
+// browser follows links between dashboards, and runs the queries that Grafana would send.
 type browser struct {
-	api    v1.API
-	boards []dashboards.Dashboard
-	now    time.Time
+	history promtest.History
+	boards  []dashboards.Dashboard
+	now     time.Time
 }
 
 func (b browser) dashboard(t *testing.T, uid string) dashboards.Dashboard {
@@ -266,16 +181,16 @@ func (b browser) dashboard(t *testing.T, uid string) dashboards.Dashboard {
 }
 
 // alertLink returns the link of an alert's row in one of the overview's tables.
-func (b browser) alertLink(t *testing.T, title string, alert v1.Alert) string {
+func (b browser) alertLink(t *testing.T, title string, alert promtest.Alert) string {
 	t.Helper()
 	board := b.dashboard(t, "bot-overview")
 	p := &board.Panels[slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == title })]
 	s := grafanatest.Renderer{T: t, Board: board}
 	table := s.TableOf(p, func(expr string) prom.Vector {
-		return instantQuery(t, b.api, dashboards.View{Range: oneDay, Step: time.Hour, End: b.now}.Fill(expr), b.now)
+		return b.history.At(t, dashboards.View{Range: oneDay, Step: time.Hour, End: b.now}.Fill(expr), b.now)
 	})
 	rows := slices.DeleteFunc(table.Rows, func(row map[string]any) bool {
-		return row["Alert"] != string(alert.Labels["alertname"]) || row["Bot"] != string(alert.Labels["bot"])
+		return row["Alert"] != alert.Name || row["Bot"] != alert.Labels.Get("bot")
 	})
 	require.Len(t, rows, 1, "%s must have one row for an incident, however many rules fire", title)
 	link := s.ResolveLink(p, grafanatest.StyleOf(p, "", "Alert").Links[0], "Alert", rows[0])
@@ -308,7 +223,7 @@ type line struct {
 }
 
 // requireProblemVisible opens a link and checks the alert's chart on the first screen.
-func (b browser) requireProblemVisible(t *testing.T, address string, i incident, rule *rules.Alert) {
+func (b browser) requireProblemVisible(t *testing.T, address string, longest time.Duration, i incident, rule *rules.Alert) {
 	t.Helper()
 	link, err := url.Parse(address)
 	require.NoError(t, err)
@@ -321,9 +236,9 @@ func (b browser) requireProblemVisible(t *testing.T, address string, i incident,
 		require.NoError(t, err, address)
 		length = time.Duration(parsed)
 	} else {
-		length = time.Since(unixMillis(t, text)).Round(time.Hour) // Prometheus expands templates with its own clock
+		length = b.now.Sub(unixMillis(t, text)).Round(time.Hour)
 	}
-	require.LessOrEqual(t, length, max(3*time.Hour, 10*i.length), "the incident is too small a part of the time range in %s", address)
+	require.LessOrEqual(t, length, longest, "the incident is too small a part of the time range in %s", address)
 
 	selected := map[string]string{}
 	for _, v := range d.Classic.Templating.List {
@@ -375,15 +290,13 @@ func (b browser) lines(t *testing.T, p *dashboards.Panel, selected map[string]st
 	var lines []line
 	for _, q := range p.Queries() {
 		expr := grafanatest.SelectValues(shown, q.Expr, selected)
-		result, _, _, err := b.api.QueryRange(t.Context(), expr, v1.Range{Start: first, End: last, Step: shown.Step})
-		require.NoError(t, err, expr)
-		for _, s := range result.(model.Matrix) {
-			l := line{name: strings.ReplaceAll(grafanatest.FillLegend(*q.LegendFormat, labelsOfMetric(s.Metric)), "${compare:text}", lastWeekLine)}
-			if point := s.Values[0]; point.Timestamp.Time().Equal(first) {
-				l.first = float64(point.Value)
+		for _, s := range b.history.Over(t, expr, first, last, shown.Step) {
+			l := line{name: strings.ReplaceAll(grafanatest.FillLegend(*q.LegendFormat, s.Metric), "${compare:text}", lastWeekLine)}
+			if point := s.Floats[0]; point.T == first.UnixMilli() {
+				l.first = point.F
 			}
-			if point := s.Values[len(s.Values)-1]; point.Timestamp.Time().Equal(last) {
-				l.last = float64(point.Value)
+			if point := s.Floats[len(s.Floats)-1]; point.T == last.UnixMilli() {
+				l.last = point.F
 				lines = append(lines, l)
 			}
 		}

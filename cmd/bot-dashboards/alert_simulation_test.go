@@ -9,9 +9,11 @@ import (
 	"path/filepath"
 	"slices"
 	"strings"
+	"sync"
 	"testing"
 	"time"
 
+	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -22,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
 const (
@@ -44,10 +47,11 @@ func skipUnlessCheckAlerts(t *testing.T) {
 	}
 }
 
-// writeBotHistory simulates one bot and writes its metrics into a directory as Prometheus blocks.
-// It writes only the metrics that the given alerts read.
-func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name string, length time.Duration, adjust func(time.Time, *simulate.Behavior), incidents ...string) {
+// writeBotHistory simulates one bot, writes the metrics that alerts read as Prometheus blocks, and returns their directory.
+func writeBotHistory(t *testing.T, name string, length time.Duration, adjust func(time.Time, *simulate.Behavior), incidents ...string) string {
 	t.Helper()
+	data := t.TempDir()
+	alerts := rules.AlertRules(rules.Defaults())
 	var list simulate.Incidents
 	for _, i := range incidents {
 		require.NoError(t, list.Set(i))
@@ -81,52 +85,74 @@ func writeBotHistory(t *testing.T, data string, alerts []*rules.Alert, name stri
 	blocks, err := backfill.NewBlockWriter(data, []backfill.Label{{Name: "job", Value: name}, {Name: "instance", Value: "a"}}, false)
 	require.NoError(t, err)
 	require.NoError(t, blocks.Write(ctx, history))
+	return data
 }
 
-// notification is the message that Alertmanager sends when an alert starts firing and is not
-// inhibited. For an alert with an incident rule, it names the rule that started the incident.
+// notification is the message that Alertmanager sends when an alert starts firing and is not inhibited.
 type notification struct {
-	alert   *rules.Alert
-	subject string
-	at      time.Time
+	alert promtest.Alert
+	at    time.Time
+}
+
+func (m notification) label(name string) string { return m.alert.Labels.Get(name) }
+
+// rule returns a text such as "critical BotSilent 10m".
+func (m notification) rule() string {
+	return strings.TrimSpace(m.label("severity") + " " + m.alert.Name + " " + m.label("window") + m.label("baseline"))
 }
 
 func (m notification) String() string {
-	return fmt.Sprintf("%s %s %s of %s on %s", m.alert.Severity, m.alert.Name, m.alert.Suffix, m.subject, m.at.Format(timeLayout))
+	return fmt.Sprintf("%s of %s on %s", m.rule(), subjectOf(m.alert), m.at.Format(timeLayout))
 }
 
-// ruleFiring is a period in which a rule fires, including its keep_firing_for time.
-type ruleFiring struct {
-	rule *rules.Alert
-	firingPeriod
+func subjectOf(a promtest.Alert) string {
+	return a.Labels.MatchLabels(false, "alertname", "baseline", "module", "severity", "window").String()
 }
 
-// notifications returns the notifications that Alertmanager would send in the checker's time range.
-func (c *checker) notifications(t *testing.T, alerts []*rules.Alert) []notification {
+// windowOf returns 0 for a rule without a window.
+func windowOf(a promtest.Alert) model.Duration {
+	window, _ := model.ParseDuration(a.Labels.Get("window"))
+	return window
+}
+
+// notifications returns the notifications that some of the default alerts cause. The server's interval can be long to
+// save time, because an alert is evaluated every minute if a few minutes can decide whether it fires.
+func notifications(t *testing.T, data string, selected []*rules.Alert, server promtest.Server) []notification {
 	t.Helper()
-	type alertID struct{ name, subject string }
-	firings, incidentRules := map[alertID][]ruleFiring{}, map[string]*rules.Alert{}
-	for _, a := range alerts {
-		if a.Incident {
-			incidentRules[a.Name] = a
-			continue
-		}
-		found, err := c.firings(t.Context(), a)
-		require.NoError(t, err)
-		for subject, timeline := range found {
-			id := alertID{a.Name, subject}
-			for _, p := range timeline.fired {
-				p.until = p.until.Add(time.Duration(a.KeepFiring))
-				firings[id] = append(firings[id], ruleFiring{a, p})
-			}
+	intervals := map[string]time.Duration{}
+	for _, a := range selected {
+		if a.Range() == rules.IncidentRange && a.Labels["baseline"] == "" {
+			intervals[a.Name] = time.Minute
+		} else if intervals[a.Name] == 0 {
+			intervals[a.Name] = server.Interval
 		}
 	}
+	names := map[time.Duration][]string{}
+	for name, interval := range intervals {
+		names[interval] = append(names[interval], name)
+	}
+	var alerts []promtest.Alert
+	for interval, list := range names {
+		loaded := promtest.LoadRules(t, requiredRules(t, rules.Defaults()), strings.Join(list, "|"))
+		server.Interval = interval
+		alerts = append(alerts, loaded.Evaluate(t, readBlocks(t, data, loaded.Reads), server).Alerts()...)
+	}
+	return notifyOfShortestWindow(alerts)
+}
+
+// notifyOfShortestWindow returns the alerts' notifications. A rule inhibits the same alert's rules with longer windows.
+func notifyOfShortestWindow(alerts []promtest.Alert) []notification {
 	var sent []notification
-	for id, list := range firings {
-		if rule := incidentRules[id.name]; rule != nil {
-			sent = append(sent, notifyOncePerIncident(id.subject, list, time.Duration(rule.KeepFiring))...)
-		} else {
-			sent = append(sent, notifyOfShortestWindow(id.subject, list)...)
+	for _, a := range alerts {
+		at := a.From
+		for _, other := range alerts {
+			inhibits := other.Name == a.Name && subjectOf(other) == subjectOf(a) && windowOf(other) < windowOf(a)
+			if inhibits && !at.Before(other.From) && at.Before(other.Until) {
+				at = other.Until
+			}
+		}
+		if at.Before(a.Until) {
+			sent = append(sent, notification{a, at})
 		}
 	}
 	slices.SortFunc(sent, func(a, b notification) int {
@@ -135,64 +161,34 @@ func (c *checker) notifications(t *testing.T, alerts []*rules.Alert) []notificat
 	return sent
 }
 
-// notifyOncePerIncident returns the notifications of an alert that has an incident rule. That rule
-// inhibits the others, and fires until all of them have been resolved for its keep_firing_for time.
-func notifyOncePerIncident(subject string, firings []ruleFiring, keepFiring time.Duration) []notification {
-	slices.SortStableFunc(firings, func(a, b ruleFiring) int { return a.from.Compare(b.from) })
-	var sent []notification
-	var resolved time.Time
-	for _, f := range firings {
-		if f.from.After(resolved) {
-			sent = append(sent, notification{f.rule, subject, f.from})
-		}
-		if end := f.until.Add(keepFiring); end.After(resolved) {
-			resolved = end
-		}
-	}
-	return sent
-}
-
-// notifyOfShortestWindow returns the notifications of an alert without an incident rule. The firings
-// must be in order of increasing window length, because a rule inhibits those with longer windows.
-func notifyOfShortestWindow(subject string, firings []ruleFiring) []notification {
-	var sent []notification
-	for i, f := range firings {
-		at := f.from
-		for _, earlier := range firings[:i] {
-			if !at.Before(earlier.from) && !at.After(earlier.until) {
-				at = earlier.until.Add(time.Minute)
-			}
-		}
-		if !at.After(f.until) {
-			sent = append(sent, notification{f.rule, subject, at})
-		}
-	}
-	return sent
-}
-
 // Ten healthy weeks, with a public holiday and two bot restarts per week, cause almost no
 // notifications.
 func TestHealthyWeeks(t *testing.T) {
-	program := proctest.Tool(t, "PROMETHEUS")
 	skipUnlessCheckAlerts(t)
-	_, alerts, err := rules.Rules(rules.Defaults())
-	require.NoError(t, err)
 	const weeks = 10
-	dir, data := t.TempDir(), t.TempDir()
 	ordinary := []string{"holiday@2026-02-05T00:00:00Z/24h"}
 	for w := range weeks {
 		ordinary = append(ordinary, "silent-bot@"+simulationStart.AddDate(0, 0, 7*w+1).Format(time.DateOnly)+"T14:00:00Z/4m",
 			"no-traffic@"+simulationStart.AddDate(0, 0, 7*w+3).Format(time.DateOnly)+"T10:00:00Z/4m")
 	}
-	for name := range chatsPerHourByBot {
-		writeBotHistory(t, data, alerts, name, weeks*oneWeek, nil, ordinary...)
-	}
-	c := &checker{startPrometheus(t, program, dir, data).api(t), simulationStart.Add(weeks * oneWeek), weeks * oneWeek}
+	server := promtest.Server{From: simulationStart, Until: simulationStart.Add(weeks * oneWeek), Interval: 10 * time.Minute}
+	var mu sync.Mutex
 	count := map[string]int{}
-	for _, m := range c.notifications(t, alerts) {
-		t.Log(m)
-		count[m.alert.Severity]++
-	}
+	t.Run("bots", func(t *testing.T) {
+		for name := range chatsPerHourByBot {
+			t.Run(name, func(t *testing.T) {
+				t.Parallel()
+				data := writeBotHistory(t, name, weeks*oneWeek, nil, ordinary...)
+				sent := notifications(t, data, rules.AlertRules(rules.Defaults()), server)
+				mu.Lock()
+				defer mu.Unlock()
+				for _, m := range sent {
+					t.Log(m)
+					count[m.label("severity")]++
+				}
+			})
+		}
+	})
 	require.LessOrEqual(t, count["critical"], 1)
 	require.LessOrEqual(t, count["warning"], 5)
 }
@@ -216,14 +212,13 @@ func (o outage) from() time.Time {
 // within 30 minutes after it. A chat gets its outcome one idle timeout after its last message, so for
 // the alerts on outcomes, the outage ends that much later.
 func (o outage) explains(m notification) bool {
-	if !strings.HasPrefix(m.subject, o.bot) || m.at.Before(o.from()) {
+	if m.label("job") != o.bot || m.at.Before(o.from()) {
 		return false
 	}
 	end := o.from().Add(o.length)
 	if m.alert.Name == "BotChatsAbandoned" || m.alert.Name == "BotSegmentUnhealthy" {
-		channel := strings.Fields(m.subject)[2] // after the job and the bot
 		sessions := collectors.Defaults().Session
-		end = end.Add(cmp.Or(sessions.IdleTimeouts[channel], sessions.IdleTimeout))
+		end = end.Add(cmp.Or(sessions.IdleTimeouts[m.label("channel")], sessions.IdleTimeout))
 	}
 	return m.at.Before(end.Add(30 * time.Minute))
 }
@@ -234,9 +229,9 @@ var outages = []outage{
 	{bot: "busy", day: 14, length: time.Hour, incident: "silent-bot", alert: "critical BotSilent 10m", within: 12 * time.Minute},
 	{bot: "busy", day: 15, length: time.Hour, incident: "no-traffic", alert: "critical BotTrafficStopped 8m", within: 11 * time.Minute},
 	{bot: "busy", day: 16, length: time.Hour, incident: "slow-answers", alert: "warning BotAnswersSlow", within: 20 * time.Minute},
-	{bot: "busy", day: 17, length: 4 * time.Hour, incident: "no-handover", alert: "warning BotHandoverFell", within: 2 * time.Hour},
+	{bot: "busy", day: 17, length: 4 * time.Hour, incident: "no-handover", alert: "warning BotHandoverFell learned", within: 2 * time.Hour},
 	{bot: "busy", day: 18, length: 2 * time.Hour, incident: "wrong-votes", alert: "warning BotEventsRejectedHigh 30m", within: time.Hour},
-	{bot: "busy", day: 21, length: time.Hour, alert: "warning BotModelErrorsHigh 30m usual", within: 15 * time.Minute, behavior: func(b *simulate.Behavior) { b.ModelErrorShare = 0.9 }},
+	{bot: "busy", day: 21, length: time.Hour, alert: "warning BotModelErrorsHigh learned", within: 15 * time.Minute, behavior: func(b *simulate.Behavior) { b.ModelErrorShare = 0.9 }},
 	{bot: "tiny", day: 14, length: 2 * oneDay, incident: "silent-bot", alert: "warning BotSilent 1d", within: 26 * time.Hour},
 	{bot: "tiny", day: 18, length: 5 * oneDay, incident: "no-traffic", alert: "warning BotTrafficStopped 3d", within: 4 * oneDay},
 }
@@ -244,15 +239,15 @@ var outages = []outage{
 // Each outage must cause a notification within its deadline. No notification may be sent at other
 // times, except within 30 minutes after an outage. With -short, only the small bot is simulated.
 func TestOutagesAreNoticed(t *testing.T) {
-	program := proctest.Tool(t, "PROMETHEUS")
-	_, alerts, err := rules.Rules(rules.Defaults())
-	require.NoError(t, err)
-	last := 22
+	alerts := rules.AlertRules(rules.Defaults())
+	days := 23
 	if testing.Short() {
-		last = 15
+		days = 16
 		alerts = slices.DeleteFunc(alerts, func(a *rules.Alert) bool { return a.Name != "BotSilent" && a.Name != "BotTrafficStopped" })
 	}
-	dir, data := t.TempDir(), t.TempDir()
+	length := time.Duration(days) * oneDay
+	server := promtest.Server{From: simulationStart.Add(2 * oneWeek), Until: simulationStart.Add(length), Interval: 5 * time.Minute}
+	var sent []notification
 	for name := range chatsPerHourByBot {
 		if testing.Short() && name != "small" {
 			continue
@@ -263,16 +258,15 @@ func TestOutagesAreNoticed(t *testing.T) {
 				incidents = append(incidents, fmt.Sprintf("%s@%s/%s", o.incident, o.from().Format(time.RFC3339), o.length))
 			}
 		}
-		writeBotHistory(t, data, alerts, name, time.Duration(last+1)*oneDay, func(at time.Time, b *simulate.Behavior) {
+		data := writeBotHistory(t, name, length, func(at time.Time, b *simulate.Behavior) {
 			for _, o := range outages {
 				if o.bot == name && o.behavior != nil && !at.Before(o.from()) && at.Before(o.from().Add(o.length)) {
 					o.behavior(b)
 				}
 			}
 		}, incidents...)
+		sent = append(sent, notifications(t, data, alerts, server)...)
 	}
-	c := &checker{startPrometheus(t, program, dir, data).api(t), simulationStart.Add(time.Duration(last+1) * oneDay), time.Duration(last-13) * oneDay}
-	sent := c.notifications(t, alerts)
 	for _, m := range sent {
 		t.Log(m)
 		if !slices.ContainsFunc(outages, func(o outage) bool { return o.explains(m) }) {
@@ -280,11 +274,11 @@ func TestOutagesAreNoticed(t *testing.T) {
 		}
 	}
 	for _, o := range outages {
-		if o.day > last || testing.Short() && o.bot != "small" {
+		if o.day >= days || testing.Short() && o.bot != "small" {
 			continue
 		}
 		i := slices.IndexFunc(sent, func(m notification) bool {
-			return strings.HasPrefix(m.subject, o.bot) && !m.at.Before(o.from()) && strings.HasPrefix(m.String(), o.alert)
+			return m.label("job") == o.bot && !m.at.Before(o.from()) && m.rule() == o.alert
 		})
 		if i < 0 {
 			t.Errorf("no notification for %s", o.alert)

@@ -6,6 +6,7 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
+	"regexp"
 	"strings"
 	"testing"
 
@@ -32,26 +33,27 @@ var releasedSettings = []struct {
 	warning      string // substring of the only expected warning; empty if none is expected
 	file         string // generated file to inspect; defaults to rulesManifest
 	has, lacks   string
+	tuned        bool // a further warning says that the setting switches the comparison with usual values off
 }{
 	{name: "fixed cost threshold", config: "rules: {alerts: {BotModelCostHigh: {factor: 0, above: 50}}}", has: "(increase(bot_llm_cost_total[1d])) > 50\n"},
 	{name: "cost factor below 1", config: "rules: {alerts: {BotModelCostHigh: {factor: 0.75}}}",
 		warning: "rules.alerts.BotModelCostHigh.factor is 0.75; it is used as written", has: "> 0.75 * sum"},
-	{name: "rise in percent", config: "rules: {alerts: {BotHandoverRateAboveLastWeek: {factor: 150}}}",
+	{name: "rise in percent", tuned: true, config: "rules: {alerts: {BotHandoverRateAboveLastWeek: {factor: 150}}}",
 		warning: "use a value between 1 and 20", has: "> 150 * sum"},
 	{name: "fall in percent", config: "rules: {alerts: {BotHandoverFell: {factor: 33}}}",
 		warning: "use a value between 0 and 1, such as 0.3 for 30%", has: "< 33 * ("},
 	{name: "response rate in percent", config: "rules: {alerts: {BotCSATResponseCollapsed: {factor: 50}}}",
 		warning: "BotCSATResponseCollapsed.factor is 50", has: "< 50 * sum"},
 	{name: "score in percent", config: "rules: {alerts: {BotCSATLow: {below: 70}}}", warning: "BotCSATLow.below is 70", has: "< 70"},
-	{name: "points in percent", config: "rules: {alerts: {BotCSATDropped: {points: 41}}}", warning: "BotCSATDropped.points is 41", has: "> 41"},
+	{name: "points in percent", tuned: true, config: "rules: {alerts: {BotCSATDropped: {points: 41}}}", warning: "BotCSATDropped.points is 41", has: "> 41"},
 	{name: "number in an override", config: "rules: {overrides: [{bot: shop, alerts: {BotCSATLow: {below: 0.5}}}]}",
 		warning: "rules.overrides[0].alerts.BotCSATLow.below is 0.5", has: "< 0.5"},
 	{name: "inherited number", config: "rules: {alerts: {BotCSATLow: {below: 70}}, overrides: [{bot: shop, alerts: {BotCSATLow: {for: 2h}}}]}",
 		warning: "rules.alerts.BotCSATLow.below is 70", has: "override: shop"},
-	{name: "not a number", config: "rules: {alerts: {BotFallbackRateHigh: {above: .nan}}}", warning: "above is NaN", has: "> NaN"},
-	{name: "rate threshold of zero", config: "rules: {alerts: {BotFallbackRateHigh: {above: 0}}}", has: "in the last hour (threshold 0%)."},
+	{name: "not a number", tuned: true, config: "rules: {alerts: {BotFallbackRateHigh: {above: .nan}}}", warning: "above is NaN", has: "> NaN"},
+	{name: "rate threshold of zero", tuned: true, config: "rules: {alerts: {BotFallbackRateHigh: {above: 0}}}", has: "in the last hour (threshold 0%)."},
 	{name: "point between thousands", config: "rules: {alerts: {BotCSATLow: {min_count: 7.000}}}",
-		warning: `min_count is "7.000"; it is read as 7; write 7000`, has: "[7d])) >= 7\n"},
+		warning: `min_count is "7.000"; it is read as 7; write 7000`, has: "[7d])) >= 7)"},
 	{name: "alerts without a value", config: "rules:\n  alerts:\n  overrides: [{bot: shop, alerts: {BotCSATLow: {below: 2.25}}}]", has: "< 2.25"},
 	{name: "any value for a removed alert", config: "rules: {alerts: {BotMemoryNearLimit: false, BotModelLatencyHigh: {for: soon}}}",
 		lacks: "BotMemoryNearLimit"},
@@ -130,11 +132,14 @@ func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
 			var stderr strings.Builder
 			require.NoError(t, run(t.Context(), []string{"generate", "--config", configFile(t, c.config), "--out", dir}, io.Discard, &stderr))
 
+			switchedOff := regexp.MustCompile(`.*switch the comparison with usual values off.*\n`)
+			assert.Equal(t, c.tuned, switchedOff.MatchString(stderr.String()), stderr.String())
+			warnings := switchedOff.ReplaceAllString(stderr.String(), "")
 			if c.warning == "" {
-				assert.Empty(t, stderr.String())
+				assert.Empty(t, warnings)
 			} else {
-				assert.Contains(t, stderr.String(), c.warning)
-				assert.Equal(t, 1, strings.Count(stderr.String(), "\n"), "number of warnings in %q", stderr.String())
+				assert.Contains(t, warnings, c.warning)
+				assert.Equal(t, 1, strings.Count(warnings, "\n"), "number of warnings in %q", warnings)
 			}
 			file := c.file
 			if file == "" {

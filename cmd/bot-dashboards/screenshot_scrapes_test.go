@@ -15,7 +15,6 @@ import (
 	"github.com/oklog/ulid/v2"
 	"github.com/prometheus/common/model"
 	"github.com/prometheus/prometheus/model/labels"
-	"github.com/prometheus/prometheus/model/value"
 	"github.com/prometheus/prometheus/promql"
 	"github.com/prometheus/prometheus/tsdb/chunkenc"
 	"github.com/prometheus/prometheus/tsdb/chunks"
@@ -157,16 +156,17 @@ type seriesSet map[uint64]*promql.Series
 
 // add appends a sample, which must be newer than the other samples of its series.
 func (set seriesSet) add(series labels.Labels, at time.Time, v float64) {
+	s := set.get(series)
+	s.Floats = append(s.Floats, promql.FPoint{T: at.UnixMilli(), F: v})
+}
+
+// get finds or adds a series.
+func (set seriesSet) get(series labels.Labels) *promql.Series {
 	key := series.Hash()
 	if set[key] == nil {
 		set[key] = &promql.Series{Metric: series}
 	}
-	set[key].Floats = append(set[key].Floats, promql.FPoint{T: at.UnixMilli(), F: v})
-}
-
-// markStale ends a series, as Prometheus does when a rule stops returning it.
-func (set seriesSet) markStale(series labels.Labels, at time.Time) {
-	set.add(series, at, math.Float64frombits(value.StaleNaN))
+	return set[key]
 }
 
 // write writes the samples as one block into a data directory. It does not use promtool, because
