@@ -14,10 +14,12 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/require"
-	"sigs.k8s.io/yaml"
 
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
@@ -39,8 +41,10 @@ func TestAlertDrill(t *testing.T) {
 		return proctest.Start(t, exec.Command(name, args...))
 	}
 
-	url, _ := unsyncedBroker(t)
+	past := healthyDays()
+	url := brokerWithPast(t, past)
 	exporter := exporterOf(t, url)
+	exporter.Applied(len(past))
 	r := alertReceiver{firing: map[string]string{}}
 	hook := httptest.NewServer(&r)
 	t.Cleanup(hook.Close)
@@ -56,9 +60,7 @@ func TestAlertDrill(t *testing.T) {
 	require.NoError(t, err)
 	require.NotEmpty(t, rules)
 	for _, file := range rules {
-		text := regexp.MustCompile(`(?m)^    interval: .*$`).ReplaceAllString(read(t, file), "    interval: 5s")
-		text = regexp.MustCompile(`offset 1d\b`).ReplaceAllString(text, "offset 2m")
-		require.NoError(t, os.WriteFile(file, shortenUsualRules(t, text), 0o600))
+		require.NoError(t, os.WriteFile(file, []byte(shortenRules(t, read(t, file))), 0o600))
 	}
 	prometheusConfig := put(filepath.Join(deploy, "prometheus/prometheus.yml"), "prometheus/prometheus.yml",
 		"_interval: 1m", "_interval: 5s", "bot-exporter:9850", exporter.Address, "alertmanager:9093", alertmanager.Address, "localhost:9090", host+":9090")
@@ -89,35 +91,31 @@ func TestAlertDrill(t *testing.T) {
 	}
 }
 
-// shortenUsualRules shortens the windows of the rules on usual values and of their incident rules,
-// because no setting changes these windows.
-func shortenUsualRules(t *testing.T, ruleFile string) []byte {
+// healthyDays returns the events of the simulated bots in the last three days.
+func healthyDays() (past []embedded.Message) {
+	now := time.Now()
+	sim := simulate.New(simulate.Config{
+		Seed: 100, Start: now.AddDate(0, 0, -3), ChatsPerHour: 150,
+		Adjust: func(_ time.Time, _, _ string, b *simulate.Behavior) { b.ModelErrorShare = 0.01 },
+	})
+	for at, e := sim.Next(); at.Before(now); at, e = sim.Next() {
+		past = append(past, storedMessage(e, at))
+	}
+	return past
+}
+
+// shortenRules shortens the durations in a rule file that no setting changes.
+func shortenRules(t *testing.T, file string) string {
 	t.Helper()
-	var file struct {
-		Groups []struct {
-			Name     string           `json:"name"`
-			Interval string           `json:"interval"`
-			Rules    []map[string]any `json:"rules"`
-		} `json:"groups"`
-	}
-	require.NoError(t, yaml.UnmarshalStrict([]byte(ruleFile), &file))
-	window := regexp.MustCompile(`\[\d+[mhd]\]`)
-	for _, g := range file.Groups {
-		for _, r := range g.Rules {
-			expr := r["expr"].(string)
-			usual, incident := at(r, "labels", "baseline") == "usual", strings.Contains(expr, "ALERTS")
-			if usual {
-				r["for"] = "15s"
-			}
-			if usual || incident {
-				r["expr"] = window.ReplaceAllString(expr, "[1m]")
-				r["keep_firing_for"] = "20s"
-			}
+	groups := strings.SplitAfter(file, "\n  - name: ")
+	for i, group := range groups {
+		if strings.Contains(group, "baseline: learned") {
+			group = speedUp(t, group, time.Second)
 		}
+		group = regexp.MustCompile(`(?m)^    interval: .*$`).ReplaceAllString(group, "    interval: 5s")
+		groups[i] = regexp.MustCompile(`offset 1d\b`).ReplaceAllString(group, "offset 2m")
 	}
-	text, err := yaml.Marshal(file)
-	require.NoError(t, err)
-	return text
+	return strings.Join(groups, "")
 }
 
 // alertReceiver is a webhook receiver for Alertmanager.

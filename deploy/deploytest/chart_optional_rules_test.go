@@ -35,7 +35,7 @@ func TestChartLeavesOutTheSameRulesAsTheGenerator(t *testing.T) {
 
 	text := render(t, `prometheusRule: {enabled: true, optionalRecordingRules: false, grafanaUrl: "https://grafana.example.com"}`)
 	require.Regexp(t, sumAcrossRestarts, text)
-	restored := sumAcrossRestarts.ReplaceAllString(text, "max without (instance, pod) ($1)")
+	restored := sumAcrossRestarts.ReplaceAllString(text, "without (instance, pod) ($1)")
 	assert.Equal(t, want["spec"], chartRules(t, restored))
 }
 

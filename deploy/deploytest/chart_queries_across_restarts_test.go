@@ -19,7 +19,7 @@ import (
 // sumAcrossRestarts matches the PromQL that the chart wraps around increase() to add up a pod's
 // series across restarts. It captures the wrapped expression.
 var sumAcrossRestarts = regexp.MustCompile(
-	`max without \(bot_replica, pod\) \(sum without \(instance\) \(label_replace\(label_replace\((.*?), "bot_replica", "\$1", .*?"\.\+"\)\)\)`)
+	`without \(bot_replica, pod\) \(sum without \(instance\) \(label_replace\(label_replace\((.*?), "bot_replica", "\$1", .*?"\.\+"\)\)\)`)
 
 // The chart's rules must count messages once, even if pods restart or have replicas. Each job below
 // counts 20 messages a minute, with different target labels. The rules must record 1,200 messages
@@ -47,7 +47,8 @@ func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 	for job, targets := range jobs {
 		for labels, samples := range targets {
 			series := fmt.Sprintf(`bot_messages_total{job=%q,bot="shop",channel="web",sender="user",%s}`, job, labels)
-			input = append(input, manifest{"series": series, "values": samples})
+			baseline := fmt.Sprintf(`bot_baseline_observed_total{job=%q,bot="shop",channel="web",kpi="handover",%s}`, job, labels)
+			input = append(input, manifest{"series": series, "values": samples}, manifest{"series": baseline, "values": samples})
 		}
 	}
 	addressesAreReplicas := map[string]int{"restart without pod": 610, "IPv6 restart without pod": 610}
@@ -67,9 +68,12 @@ func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 			}
 			rules := chartRules(t, render(t, "{prometheusRule: {enabled: true}, "+values+"}"))
 			check := manifest{"expr": "round(job_bot_channel:bot_messages_user:increase1h)", "eval_time": "90m", "exp_samples": want}
+			// Baselines take the average of the replicas, so a replica that ran for only part of the hour lowers them.
+			const baselineDiffers = `group by (job) (abs(window:bot_baseline:observed{window="1h"} - on (job) job_bot_channel:bot_messages_user:increase1h) > 20)`
+			baselines := manifest{"expr": baselineDiffers, "eval_time": "90m", "exp_samples": []manifest{{"labels": `{job="scaled up and down"}`, "value": 1}}}
 			test := manifest{
 				"rule_files": []string{"rules.yml"}, "evaluation_interval": "30m",
-				"tests": []manifest{{"interval": "1m", "input_series": input, "promql_expr_test": []manifest{check}}},
+				"tests": []manifest{{"interval": "1m", "input_series": input, "promql_expr_test": []manifest{check, baselines}}},
 			}
 			dir := t.TempDir()
 			for name, content := range map[string]any{"rules.yml": rules, "test.yml": test} {
@@ -84,7 +88,7 @@ func TestChartRulesCountRestartsAndReplicasOnce(t *testing.T) {
 
 func TestChartAdaptsEveryIncreaseToRestarts(t *testing.T) {
 	text := render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}}}`)
-	assert.Empty(t, regexp.MustCompile(`max without \(instance, pod\) \((increase|delta|rate)\(.{0,80}`).FindAllString(text, -1))
+	assert.Empty(t, regexp.MustCompile(`\w+ without \(instance, pod\) \(\s*(increase|delta|rate)\(.{0,80}`).FindAllString(text, -1))
 }
 
 // The chart's dashboards must equal the generated files, except for the PromQL that adds up series
@@ -98,7 +102,7 @@ func TestChartDashboardsStayValidWhenAdaptedToRestarts(t *testing.T) {
 			text := strings.TrimSpace(content.(string))
 			require.True(t, json.Valid([]byte(text)), "%s must be valid JSON", name)
 			unescape := strings.NewReplacer(`\"`, `"`).Replace
-			restored := sumAcrossRestarts.ReplaceAllString(unescape(text), "max without (instance, pod) ($1)")
+			restored := sumAcrossRestarts.ReplaceAllString(unescape(text), "without (instance, pod) ($1)")
 			assert.True(t, unescape(read(t, filepath.Join(chart, "files/dashboards", name))) == restored, "%s has other changes", name)
 		}
 	}

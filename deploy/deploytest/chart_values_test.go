@@ -122,7 +122,7 @@ func TestChartIncludesAllRulesAndDashboards(t *testing.T) {
 	text := render(t, `{prometheusRule: {enabled: true}, dashboards: {configMaps: {enabled: true}, operator: {enabled: true}}}`)
 	var rules manifest
 	decode(t, chart+"/files/prometheusrule-replicas.yaml", &rules)
-	restored := sumAcrossRestarts.ReplaceAllString(text, "max without (instance, pod) ($1)")
+	restored := sumAcrossRestarts.ReplaceAllString(text, "without (instance, pod) ($1)")
 	assert.Equal(t, rules["spec"], chartRules(t, restored))
 	linked := render(t, `{prometheusRule: {enabled: true, grafanaUrl: "https://grafana.example.com/"}}`)
 	assert.Contains(t, linked, "dashboard_url: https://grafana.example.com/d/bot-")

@@ -3,9 +3,9 @@ package deploytest
 import (
 	"encoding/json"
 	"fmt"
-	"maps"
 	"net/http"
 	"net/http/httptest"
+	"net/url"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -14,224 +14,214 @@ import (
 	"strconv"
 	"strings"
 	"sync"
-	"sync/atomic"
+	"syscall"
 	"testing"
+	"time"
 
+	"github.com/nats-io/nats.go"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-	"go.yaml.in/yaml/v3"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/dashboards"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promserver"
 )
 
-// During an incident, the windows of an alert start and stop firing in turn. Each receiver must get
-// one notification when the incident starts and one when it ends. The test runs Prometheus with the
-// shipped incident rules, and Alertmanager with the shipped routes and inhibit rules. The alerts are
-// critical, so that the pager is covered too.
+// Each receiver must get one notification when an incident starts and one when it ends, although the bot
+// has a quiet night and Alertmanager restarts in between. The events go through NATS, the exporter,
+// Prometheus and Alertmanager. The CSAT alert is critical, so that the pager is covered too.
 func TestIncidentSendsOneNotification(t *testing.T) {
-	incidents := scriptIncidents(t)
-	received := &notificationLog{statuses: map[string][]string{}}
-	alertmanager := alertmanagerWithWebhook(t, received)
-	incidents.sendAlertsTo(t, alertmanager)
+	testutil.Slow(t)
+	received := &notificationLog{}
+	startAlertmanager := alertmanagerWithWebhook(t, received)
+	alertmanager := startAlertmanager()
+	bot := newRatedBot(t)
+	exporter := exporterOf(t, bot.conn.ConnectedUrl())
+	exporter.Applied(bot.events)
+	prometheus := startFastPrometheus(t, exporter, alertmanager)
+	const observations = `bot_baseline_observations_total{kpi="csat"}`
+	prometheus.await("count_over_time(" + observations + "[1h]) > 10")
 
-	want := map[string][]string{}
-	for name := range incidents.windows {
-		team := "assistant"
-		if name == "BotModelErrorsHigh" || name == "BotToolErrorsHigh" {
-			team = "operations"
-		}
-		want[name+" to "+team] = []string{"firing"}
-		want[name+" to pager"] = []string{"firing"}
+	// The rules are loaded after the last bad chat, so that the figures do not depend on the time of a scrape.
+	const chats = 200
+	total := exporter.Value(collectors.BaselineObservations.Name, `kpi="csat"`) + chats
+	bot.publish(chats, badChats)
+	prometheus.await(fmt.Sprint(observations, " == ", total))
+	prometheus.loadRules(`rules: {alerts: {BotCSATDropped: {severity: critical}}}`, "handover", "satisfaction")
+	want := []string{
+		"firing BotCSATDropped learned to assistant", "firing BotCSATDropped learned to pager", "firing BotHandoverRateHigh learned to assistant",
 	}
-	awaitNotifications := func(each int) {
-		t.Helper()
-		proctest.Until(t, "every receiver is notified", func() bool {
-			got := received.all()
-			return !slices.ContainsFunc(slices.Collect(maps.Keys(want)), func(key string) bool { return len(got[key]) < each })
-		}, func() string { return fmt.Sprint(received.all()) })
-		require.Equal(t, want, received.all(), "step %d", incidents.step.Load())
-	}
+	received.await(t, want)
 
-	for step := 1; step <= incidents.steps; step++ {
-		incidents.step.Store(int64(step))
-		firing := incidents.awaitAlerts(t, alertmanager)
-		awaitGroupFlushes(t, alertmanager, firing)
-		awaitNotifications(1)
+	handovers := received.figures(t, `^Bot shop on web: (\d+) of (\d+) chats had a handover in the last \w+, where (\d+) are usual\.$`)
+	assert.InEpsilon(t, chats, handovers[1], 0.2, "Prometheus extrapolates the number of chats only a little")
+	assert.InDelta(t, 0.8, handovers[0]/handovers[1], 0.01)
+	assert.InDelta(t, 0.1, handovers[2]/handovers[1], 0.01)
+	ratings := received.figures(t, `^Bot shop on web: (\d+) CSAT ratings averaged (\S+) in the last \w+, where (\S+) is usual\.$`)
+	assert.InEpsilon(t, chats, ratings[0], 0.2)
+	assert.InDeltaSlice(t, []float64{2, 4}, ratings[1:], 0.02)
+
+	alertmanager.Until("it has recorded the notifications", func() bool { return flushes(alertmanager) >= 3*len(want) })
+	require.Zero(t, alertmanager.Stop(syscall.SIGTERM))
+	alertmanager = startAlertmanager()
+	prometheus.await(`window:bot_baseline:observations{window="1h"} == 0`)
+	alertmanager.Until("it has had the chance to notify again", func() bool { return flushes(alertmanager) >= 3*len(want) })
+	received.await(t, want)
+
+	prometheus.Until("no alert has fired in the shortest window", func() bool {
+		bot.publish(10, usualChats)
+		return prometheus.has(`absent(window:bot_alert:fired_ratio{window="20m"})`)
+	})
+	for _, firing := range want {
+		want = append(want, strings.Replace(firing, "firing", "resolved", 1))
 	}
-	incidents.step.Store(0)
-	for key := range want {
-		want[key] = append(want[key], "resolved")
-	}
-	awaitNotifications(2)
+	received.await(t, want)
 }
 
-// scriptedIncidents controls which windows of the alerts with an incident rule fire.
-type scriptedIncidents struct {
-	rules   []map[string]any
-	windows map[string][]*rules.Alert // by alert name
-	steps   int
-	step    atomic.Int64 // nothing fires at step 0
+// chatQuality describes the chats of a [ratedBot].
+type chatQuality struct {
+	handoversInTen int
+	rating         uint8
 }
 
-// scriptIncidents replaces the query of each window with a gauge that the test sets.
-func scriptIncidents(t *testing.T) *scriptedIncidents {
+var usualChats, badChats = chatQuality{1, 4}, chatQuality{8, 2}
+
+// ratedBot is a bot whose chats all have a CSAT rating.
+type ratedBot struct {
+	t      *testing.T
+	conn   *nats.Conn
+	events int
+}
+
+// newRatedBot starts a NATS server whose stream has eight days of usual chats.
+func newRatedBot(t *testing.T) *ratedBot {
 	t.Helper()
-	s := &scriptedIncidents{windows: map[string][]*rules.Alert{}}
-	earlier := map[string][]*rules.Alert{}
-	for _, a := range rules.AlertRules(rules.Defaults()) {
-		if !a.Incident {
-			earlier[a.Name] = append(earlier[a.Name], a)
-			continue
-		}
-		s.windows[a.Name] = earlier[a.Name]
-		s.steps = max(s.steps, 2*len(earlier[a.Name])-1)
-		for i, w := range earlier[a.Name] {
-			// last_over_time keeps a failed scrape on a busy machine from ending the incident.
-			expr := fmt.Sprintf(`max without (instance, rule) (last_over_time(window_fires{bot=%q,rule="%d"}[1h])) == 1`, a.Name, i)
-			s.rules = append(s.rules, criticalRule(w, expr))
-		}
-		expr, err := a.Expr.PromQL()
-		require.NoError(t, err)
-		incident := criticalRule(a, expr)
-		incident["keep_firing_for"] = "2s"
-		s.rules = append(s.rules, incident)
+	b := &ratedBot{t: t}
+	var past []embedded.Message
+	for ago := 8 * 24 * time.Hour; ago > 0; ago -= time.Hour {
+		past = append(past, b.chats(time.Now().Add(-ago), 30, usualChats)...)
 	}
-	require.Contains(t, s.windows, "BotHandoverRateHigh")
-	return s
-}
-
-func criticalRule(a *rules.Alert, expr string) map[string]any {
-	labels := maps.Clone(a.Labels)
-	labels["severity"] = "critical"
-	return map[string]any{"alert": a.Name, "expr": expr, "labels": labels}
-}
-
-// fires reports whether the given window of an alert fires at the current step. Each window starts
-// one step before the previous window stops, and the last window fires until the incident ends.
-func (s *scriptedIncidents) fires(name string, window int) bool {
-	step := int(s.step.Load())
-	if step == 0 || step < 2*window {
-		return false
-	}
-	return step <= 2*window+2 || window == len(s.windows[name])-1
-}
-
-// ServeHTTP serves the gauges. Each alert has its own bot, so that the alerts do not inhibit each other.
-func (s *scriptedIncidents) ServeHTTP(w http.ResponseWriter, _ *http.Request) {
-	w.Header().Set("Content-Type", "text/plain; version=0.0.4")
-	for name, windows := range s.windows {
-		for i, a := range windows {
-			value := 0
-			if s.fires(name, i) {
-				value = 1
-			}
-			labels := fmt.Sprintf(`bot=%q,rule="%d"`, name, i)
-			for _, label := range a.Expr.Labels() {
-				if label != "job" && label != "bot" {
-					labels += "," + label + `="one"`
-				}
-			}
-			fmt.Fprintf(w, "window_fires{%s} %d\n", labels, value)
-		}
-	}
-}
-
-func (s *scriptedIncidents) sendAlertsTo(t *testing.T, alertmanager *proctest.Server) {
-	t.Helper()
-	target := httptest.NewServer(s)
-	t.Cleanup(target.Close)
-	dir := t.TempDir()
-	groups, err := yaml.Marshal(map[string]any{"groups": []any{map[string]any{"name": "incidents", "rules": s.rules}}})
+	var err error
+	b.conn, err = nats.Connect(brokerWithPast(t, past))
 	require.NoError(t, err)
-	require.NoError(t, os.WriteFile(dir+"/rules.yml", groups, 0o600))
-	config := fmt.Sprintf(`{global: {scrape_interval: 1s, evaluation_interval: 500ms}, rule_files: [rules.yml],
+	t.Cleanup(b.conn.Close)
+	return b
+}
+
+func (b *ratedBot) chats(at time.Time, count int, quality chatQuality) (list []embedded.Message) {
+	for i := range count {
+		kinds := []event.Kind{event.MessageUser, event.MessageBot}
+		if i%10 < quality.handoversInTen {
+			kinds = append(kinds, event.HandoverRequested)
+		}
+		chat := strconv.Itoa(b.events)
+		for _, kind := range append(kinds, event.CSATSubmitted) {
+			b.events++
+			e := event.New(kind, "/shop", strconv.Itoa(b.events), at)
+			e.Bot, e.Channel = "shop", "web"
+			e.Chat, e.User = chat, chat
+			e.Message = e.ID
+			e.Via = event.ViaTicket
+			e.Score, e.Scale = quality.rating, 5
+			list = append(list, storedMessage(&e, at))
+		}
+	}
+	return list
+}
+
+func (b *ratedBot) publish(count int, quality chatQuality) {
+	for _, m := range b.chats(time.Now(), count, quality) {
+		_, err := b.conn.Request(m.Subject, m.Data, proctest.Timeout)
+		require.NoError(b.t, err)
+	}
+}
+
+// fastPrometheus is a server for which a minute takes fastMinute.
+type fastPrometheus struct {
+	*proctest.Server
+	t   *testing.T
+	dir string
+}
+
+const fastMinute = 500 * time.Millisecond
+
+func startFastPrometheus(t *testing.T, exporter, alertmanager *proctest.Server) fastPrometheus {
+	t.Helper()
+	dir := t.TempDir()
+	config := fmt.Sprintf(`{global: {scrape_interval: %s}, rule_files: [%q],
   alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]},
-  scrape_configs: [{job_name: bots, static_configs: [{targets: [%q]}]}]}`, alertmanager.Address, target.Listener.Addr())
-	require.NoError(t, os.WriteFile(dir+"/prometheus.yml", []byte(config), 0o600))
-	prometheus := promserver.Start(t, promserver.Options{ConfigFile: dir + "/prometheus.yml"})
-	proctest.Until(t, "Prometheus has discovered Alertmanager", func() bool {
-		_, body := prometheus.Get("/api/v1/alertmanagers")
-		return strings.Contains(body, alertmanager.Address)
-	}, nil)
+  scrape_configs: [{job_name: bots, static_configs: [{targets: [%q]}]}]}`, fastMinute, dir+"/*.yml", alertmanager.Address, exporter.Address)
+	return fastPrometheus{promserver.Start(t, promserver.Options{Config: config, Flags: []string{"--rules.alert.resend-delay=5s"}}), t, dir}
 }
 
-// awaitAlerts waits until Alertmanager has exactly the windows of the current step, and returns their number.
-func (s *scriptedIncidents) awaitAlerts(t *testing.T, alertmanager *proctest.Server) int {
-	t.Helper()
-	describe := func(name string, labels map[string]string) string {
-		return name + " " + labels["window"] + " " + labels["baseline"]
+// loadRules loads the modules' rules for a configuration of bot-dashboards.
+func (p fastPrometheus) loadRules(config string, modules ...string) {
+	cfg, _, err := dashboards.Load(strings.NewReader(config))
+	require.NoError(p.t, err)
+	files, err := rules.Generate(cfg.Rules)
+	require.NoError(p.t, err)
+	for _, module := range modules {
+		text := speedUp(p.t, string(files["prometheus/rules/bot-"+module+".yml"]), fastMinute)
+		require.NoError(p.t, os.WriteFile(filepath.Join(p.dir, module+".yml"), []byte(text), 0o600))
 	}
-	var want, got []string
-	for name, windows := range s.windows {
-		for i, a := range windows {
-			if s.fires(name, i) {
-				want = append(want, describe(name, a.Labels))
-			}
-		}
-	}
-	slices.Sort(want)
-	proctest.Until(t, fmt.Sprint("Alertmanager has the alerts ", want), func() bool {
-		var alerts []struct{ Labels map[string]string }
-		_, body := alertmanager.Get("/api/v2/alerts")
-		require.NoError(t, json.Unmarshal([]byte(body), &alerts), body)
-		got = nil
-		for _, a := range alerts {
-			if a.Labels["window"] != "now" {
-				got = append(got, describe(a.Labels["alertname"], a.Labels))
-			}
-		}
-		slices.Sort(got)
-		return slices.Equal(want, got)
-	}, func() string { return fmt.Sprint(got) })
-	return len(want)
+	p.Signal(syscall.SIGHUP)
 }
 
-// awaitGroupFlushes waits until Alertmanager has had the chance to notify about the firing windows.
-// Each time that it flushes a group, it counts the group's inhibited alerts.
-func awaitGroupFlushes(t *testing.T, alertmanager *proctest.Server, windows int) {
-	t.Helper()
-	const receivers, flushes = 2, 2
-	counter := regexp.MustCompile(`(?m)^alertmanager_notifications_suppressed_total\{reason="inhibition"\} (\d+)$`)
-	inhibited := func() (n int) {
-		_, body := alertmanager.Get("/metrics")
-		if m := counter.FindStringSubmatch(body); m != nil {
-			n, _ = strconv.Atoi(m[1]) // the pattern matches only digits
-		}
-		return n
-	}
-	want := inhibited() + windows*receivers*flushes
-	proctest.Until(t, "Alertmanager inhibits the windows", func() bool { return inhibited() >= want }, nil)
+func (p fastPrometheus) has(query string) bool {
+	_, answer := p.Get("/api/v1/query?query=" + url.QueryEscape(query))
+	return strings.Contains(answer, `"value"`)
 }
 
-// alertmanagerWithWebhook starts Alertmanager with the shipped configuration, shorter timers, and
-// the same webhook for all receivers.
-func alertmanagerWithWebhook(t *testing.T, webhook http.Handler) *proctest.Server {
+func (p fastPrometheus) await(query string) {
+	p.Until(query, func() bool { return p.has(query) })
+}
+
+// flushes returns how often Alertmanager has decided whether to notify about a group.
+func flushes(alertmanager *proctest.Server) int {
+	return strings.Count(alertmanager.Err.String(), "msg=flushing")
+}
+
+// alertmanagerWithWebhook returns a function that starts Alertmanager with the shipped configuration, shorter
+// timers, and the same webhook for all receivers. Each start uses the same address and storage.
+func alertmanagerWithWebhook(t *testing.T, webhook http.Handler) func() *proctest.Server {
 	t.Helper()
 	program, dir := proctest.Tool(t, "ALERTMANAGER"), t.TempDir()
 	hook := httptest.NewServer(webhook)
 	t.Cleanup(hook.Close)
 	config := read(t, filepath.Join(deploy, "alertmanager/alertmanager.yml"))
-	config = regexp.MustCompile(`group_wait: \w+`).ReplaceAllString(config, "group_wait: 10s")
+	config = regexp.MustCompile(`group_wait: \w+`).ReplaceAllString(config, "group_wait: 1s")
 	config = regexp.MustCompile(`group_interval: \w+`).ReplaceAllString(config, "group_interval: 500ms")
 	config = regexp.MustCompile(`(?m)^  - name: \w+$`).ReplaceAllString(config, "$0\n    webhook_configs: [{url: '"+hook.URL+"'}]")
 	require.NoError(t, os.WriteFile(dir+"/alertmanager.yml", []byte(config), 0o600))
-	server := proctest.Listening(proctest.Start(t, exec.Command(program, "--config.file="+dir+"/alertmanager.yml",
-		"--storage.path="+dir, "--web.listen-address=127.0.0.1:0", "--cluster.listen-address=")))
-	server.Ready()
-	return server
+	address := proctest.Loopback() + ":0"
+	return func() *proctest.Server {
+		server := proctest.Listening(proctest.Start(t, exec.Command(program, "--config.file="+dir+"/alertmanager.yml",
+			"--storage.path="+dir, "--web.listen-address="+address, "--cluster.listen-address=", "--log.level=debug")))
+		server.Ready()
+		address = server.Address
+		return server
+	}
 }
 
-// notificationLog is a webhook that records the status of each notification.
+// notificationLog is a webhook that records the alerts in each notification.
 type notificationLog struct {
-	mu       sync.Mutex
-	statuses map[string][]string // by "ALERT to RECEIVER"
+	mu        sync.Mutex
+	alerts    []string // "STATUS ALERT BASELINE to RECEIVER"
+	summaries []string
 }
 
 func (l *notificationLog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var message struct {
-		Receiver, Status string
-		GroupLabels      map[string]string
+		Receiver string
+		Alerts   []struct {
+			Status              string
+			Labels, Annotations map[string]string
+		}
 	}
 	if err := json.NewDecoder(r.Body).Decode(&message); err != nil {
 		http.Error(w, err.Error(), http.StatusBadRequest)
@@ -239,12 +229,37 @@ func (l *notificationLog) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	key := message.GroupLabels["alertname"] + " to " + message.Receiver
-	l.statuses[key] = append(l.statuses[key], message.Status)
+	for _, a := range message.Alerts {
+		l.alerts = append(l.alerts, fmt.Sprintf("%s %s %s to %s", a.Status, a.Labels["alertname"], a.Labels["baseline"], message.Receiver))
+		l.summaries = append(l.summaries, a.Annotations["summary"])
+	}
 }
 
-func (l *notificationLog) all() map[string][]string {
+func (l *notificationLog) all() []string {
 	l.mu.Lock()
 	defer l.mu.Unlock()
-	return maps.Clone(l.statuses)
+	return slices.Clone(l.alerts)
+}
+
+// await waits for the given notifications, and fails if there are others.
+func (l *notificationLog) await(t *testing.T, want []string) {
+	t.Helper()
+	proctest.Until(t, "every receiver is notified", func() bool { return len(l.all()) >= len(want) }, func() string { return fmt.Sprint(l.all()) })
+	require.ElementsMatch(t, want, l.all())
+}
+
+// figures returns the numbers that a pattern captures in the first matching summary.
+func (l *notificationLog) figures(t *testing.T, pattern string) (numbers []float64) {
+	t.Helper()
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	match := regexp.MustCompile("(?m)" + pattern).FindStringSubmatch(strings.Join(l.summaries, "\n"))
+	require.NotNil(t, match, "no summary matches %s: %q", pattern, l.summaries)
+	t.Log(match[0])
+	for _, text := range match[1:] {
+		number, err := strconv.ParseFloat(text, 64)
+		require.NoError(t, err)
+		numbers = append(numbers, number)
+	}
+	return numbers
 }

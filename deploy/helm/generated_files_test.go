@@ -32,6 +32,7 @@ func TestReplicasAreMerged(t *testing.T) {
 	require.NotEmpty(t, files["prometheusrule-replicas.yaml"])
 	for name, text := range files {
 		merged := strings.Count(text, "max without (instance, pod) (increase(")
+		merged += strings.Count(text, "avg without (instance, pod) (increase(bot_baseline_")
 		if name != filepath.FromSlash("dashboards/bot-exporter.json") {
 			require.Positive(t, merged, name)
 			lostSpans := strings.Count(text, "increase(bot_exporter_receive_lost_spans_total") // each receiver counts its own losses
