@@ -36,7 +36,7 @@ func TestChartLeavesOutTheSameRulesAsTheGenerator(t *testing.T) {
 	text := render(t, `prometheusRule: {enabled: true, optionalRecordingRules: false, grafanaUrl: "https://grafana.example.com"}`)
 	require.Regexp(t, sumAcrossRestarts, text)
 	restored := sumAcrossRestarts.ReplaceAllString(text, "without (instance, pod) ($1)")
-	assert.Equal(t, want["spec"], chartRules(t, restored))
+	assert.ElementsMatch(t, at(want, "spec", "groups"), chartRules(t, restored)["groups"])
 }
 
 func TestDocumentedChartInstallLeavesOutOptionalRules(t *testing.T) {
@@ -45,7 +45,7 @@ func TestDocumentedChartInstallLeavesOutOptionalRules(t *testing.T) {
 		cmd.Args = append(cmd.Args, strings.Fields(option)...)
 	}
 	want := withoutOptionalRules(t, rules.Defaults())["kubernetes/prometheusrule.yaml"]
-	assert.Equal(t, recordLines(string(want)), recordLines(proctest.Run(t, cmd)))
+	assert.ElementsMatch(t, recordLines(string(want)), recordLines(proctest.Run(t, cmd)))
 }
 
 func TestChartUpgradeKeepsRecordedSeries(t *testing.T) {

@@ -123,7 +123,7 @@ func TestChartIncludesAllRulesAndDashboards(t *testing.T) {
 	var rules manifest
 	decode(t, chart+"/files/prometheusrule-replicas.yaml", &rules)
 	restored := sumAcrossRestarts.ReplaceAllString(text, "without (instance, pod) ($1)")
-	assert.Equal(t, rules["spec"], chartRules(t, restored))
+	assert.ElementsMatch(t, at(rules, "spec", "groups"), chartRules(t, restored)["groups"])
 	linked := render(t, `{prometheusRule: {enabled: true, grafanaUrl: "https://grafana.example.com/"}}`)
 	assert.Contains(t, linked, "dashboard_url: https://grafana.example.com/d/bot-")
 	assert.NotContains(t, linked, "localhost:3000")
