@@ -129,3 +129,14 @@ func TestAlertIsActiveSinceItLastBecamePending(t *testing.T) {
 	require.InDelta(t, minute(3).Unix(), since.At(t, "ALERTS_FOR_STATE", minute(10))[0].F, 0)
 	require.Empty(t, since.At(t, "ALERTS_FOR_STATE", minute(11)))
 }
+
+func TestAlertHoldsItselfAtAnyInterval(t *testing.T) {
+	files := map[string][]byte{"prometheus/rules/held.yml": []byte(`groups: [{rules: [{alert: Held, expr: 'group(level > 5 or ALERTS)'}]}]`)}
+	var history History
+	history.Load(t, time.Minute, "level 9 0x60")
+	for _, interval := range []time.Duration{time.Minute, 5 * time.Minute, 10 * time.Minute} {
+		alerts := LoadRules(t, files, "Held").Evaluate(t, history, Server{From: minute(0), Until: minute(60), Interval: interval}).Alerts()
+		require.Len(t, alerts, 1)
+		require.Greater(t, alerts[0].Until, minute(60), "interval %s", interval)
+	}
+}

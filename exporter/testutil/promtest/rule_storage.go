@@ -37,7 +37,7 @@ func (v view) selectSeries(_ bool, hints *storage.SelectHints, matchers ...*labe
 		if !writer.mayWrite(matchers) {
 			continue
 		}
-		for _, series := range History(v.written(writer)).matching(matchers, from, hints.End) {
+		for _, series := range History(v.written(writer)).matching(matchers, from-writeDelay.Milliseconds(), hints.End) {
 			if writer.position >= v.reader.position && !hasOffset {
 				series = delayed(series)
 			}
