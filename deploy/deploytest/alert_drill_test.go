@@ -70,13 +70,15 @@ func TestAlertDrill(t *testing.T) {
 		what  string
 		flags []string
 		fires []string // alerts that must fire for both bots
+		held  []string // alerts of the previous incident that may continue, because this traffic cannot show a recovery
 	}{
 		{"80 % of chats ask for a human, ratings are low, and the provider of the models has an outage",
 			[]string{"--handover-share=0.8", "--csat-mean=1.8", "--model-error-share=0.7"},
-			[]string{"BotCSATDropped", "BotCSATLow", "BotHandoverRateHigh", "BotModelErrorsHigh"}},
+			[]string{"BotCSATDropped", "BotCSATLow", "BotHandoverRateHigh", "BotModelErrorsHigh"}, nil},
 		{"the bots greet and do not answer, and nobody can ask for a human",
-			[]string{"--incident=silent-bot@2026-01-06T10:00:00Z/100h", "--incident=no-handover@2026-01-06T10:00:00Z/100h"}, []string{"BotChatsAbandoned", "BotHandoverFell", "BotSilent"}},
-		{"all is well", []string{"--model-error-share=0.01"}, nil},
+			[]string{"--incident=silent-bot@2026-01-06T10:00:00Z/100h", "--incident=no-handover@2026-01-06T10:00:00Z/100h"}, []string{"BotChatsAbandoned", "BotHandoverFell", "BotSilent"},
+			[]string{"BotCSATDropped", "BotFallbackRateHigh", "BotNegativeFeedbackHigh"}},
+		{"all is well", []string{"--model-error-share=0.01"}, nil, nil},
 	} {
 		t.Log(traffic.what)
 		var want []string
@@ -86,7 +88,9 @@ func TestAlertDrill(t *testing.T) {
 		// Use a steady rate and a fixed start in the middle of a working day, so that the result
 		// does not depend on the local time.
 		users := simulated(t, url, append([]string{"--rate=280", "--start=2026-01-06T10:00:00Z", fmt.Sprintf("--seed=%d", i)}, traffic.flags...)...)
-		proctest.Until(t, "these alerts fire: "+fmt.Sprint(want), func() bool { return slices.Equal(want, r.alerts()) }, func() string { return fmt.Sprint(r.alerts()) })
+		isHeld := func(alert string) bool { return slices.Contains(traffic.held, strings.Fields(alert)[0]) }
+		asWanted := func() bool { return slices.Equal(want, slices.DeleteFunc(r.alerts(), isHeld)) }
+		proctest.Until(t, "these alerts fire: "+fmt.Sprint(want), asWanted, func() string { return fmt.Sprint(r.alerts()) })
 		users.Kill()
 	}
 }
