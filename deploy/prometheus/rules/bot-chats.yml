@@ -211,10 +211,11 @@ groups:
         labels:
           alertname: BotFallbackRateHigh
           kpi: fallback
-      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
       - record: window:bot_baseline:explained_by_llm
         expr: |-
-          (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+          (1 - 1 / (window:bot_baseline:deviation{kpi="fallback"} > 1))
+          * (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
           / window:bot_baseline:observations{kpi="fallback"}
           < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
@@ -438,10 +439,11 @@ groups:
         labels:
           alertname: BotChatsAbandoned
           kpi: abandonment
-      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
       - record: window:bot_baseline:explained_by_llm
         expr: |-
-          (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+          (1 - 1 / (window:bot_baseline:deviation{kpi="abandonment"} > 1))
+          * (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
           / window:bot_baseline:observations{kpi="abandonment"}
           < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:

@@ -142,10 +142,11 @@ groups:
         labels:
           alertname: BotHandoverRateHigh
           kpi: handover
-      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
       - record: window:bot_baseline:explained_by_llm
         expr: |-
-          (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+          (1 - 1 / (window:bot_baseline:deviation{kpi="handover"} > 1))
+          * (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
           / window:bot_baseline:observations{kpi="handover"}
           < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
@@ -222,7 +223,7 @@ groups:
           group by (job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="handover"}
             unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
-            unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.15
+            unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.15
             or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
             and on (job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
             unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
@@ -292,7 +293,11 @@ groups:
       - alert: BotHandoverFell
         expr: |-
           group by (job, bot, channel) (
-            window:bot_baseline:far_below_usual{kpi="handover",window=~"3h|8h|1d|3d|7d"}
+            (
+              window:bot_baseline:far_below_usual{kpi="handover",window=~"3h|8h|1d|3d|7d"}
+              or window:bot_baseline:far_below_usual{kpi="handover",window="1h"}
+              and window:bot_baseline:far_below_usual{kpi="handover",window="1h"} offset 30m
+            )
             unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
           )
@@ -305,13 +310,13 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"3h|8h|1d|3d|7d"})
+            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
           summary: |-
             Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"3h|8h|1d|3d|7d"})
+            and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
   - name: bot-handover.alerts
     interval: 1m

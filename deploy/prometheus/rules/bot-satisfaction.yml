@@ -206,10 +206,11 @@ groups:
         labels:
           alertname: BotCSATDropped
           kpi: csat
-      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
       - record: window:bot_baseline:explained_by_llm
         expr: |-
-          (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
+          (1 - 1 / (window:bot_baseline:deviation{kpi="csat"} > 1))
+          * (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
           / window:bot_baseline:observations{kpi="csat"} / 4
           < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:

@@ -148,10 +148,11 @@ groups:
         labels:
           alertname: BotSegmentUnhealthy
           kpi: segment_outcome
-      # The windows in which reported LLM errors are large enough to explain the change. Without bot-llm.yml, there are none.
+      # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
       - record: window:bot_baseline:explained_by_llm
         expr: |-
-          (
+          (1 - 1 / (window:bot_baseline:deviation{kpi="segment_outcome"} > 1))
+          * (
             window:bot_baseline:observed{kpi="segment_outcome"}
             - window:bot_baseline:expected{kpi="segment_outcome"}
           )

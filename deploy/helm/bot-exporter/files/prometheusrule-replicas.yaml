@@ -7,170 +7,328 @@ metadata:
     app.kubernetes.io/name: bot-exporter
 spec:
   groups:
-    - name: bot-handover.alerts
+    - name: bot-handover.alerts.handover
       interval: 1m
       rules:
-        - alert: BotHandoverRateHigh
+        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) > 0.3
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50
-          for: 10m
-          keep_firing_for: 10m
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
+            )
           labels:
-            module: handover
-            severity: warning
-            window: 1h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last hour (threshold 30%).'
-        - alert: BotHandoverRateHigh
+            kpi: handover
+        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) > 0.3
-            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h]))) <= 0.3
-            and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-            unless (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) <= 0.3
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 12.5)
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50
-          for: 10m
-          keep_firing_for: 10m
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
+            )
           labels:
-            module: handover
-            severity: warning
-            window: 1d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent. The rate over the last 6 hours shows no recovery.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 30%).'
+            kpi: handover
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
+        - record: window:bot_baseline:expected
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: handover
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[20m])), "window", "20m", "", "")
+              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[3h])), "window", "3h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: handover
+        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+        - record: window:bot_baseline:tolerance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[20m])), "window", "20m", "", "")
+              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: handover
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
+          expr: |-
+            (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="handover"}
+                + window:bot_baseline:tolerance{kpi="handover"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="handover",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+            )
+          labels:
+            kpi: handover
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            alertname: BotHandoverRateHigh
+            kpi: handover
+        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+        - record: kpi:bot_incident:size
+          expr: |-
+            max by (job, bot, channel) (
+              (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+              / window:bot_baseline:observations{kpi="handover"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.5)
+              and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            kpi: handover
+        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="handover"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="handover"} < 0.5
+                and (
+                  window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="handover"}))
+                )
+                / window:bot_baseline:observations{kpi="handover"}
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotHandoverRateHigh
+            kpi: handover
+        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (1 - 1 / (window:bot_baseline:deviation{kpi="handover"} > 1))
+            * (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
+            / window:bot_baseline:observations{kpi="handover"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: handover
+        # Fires if the chat handover rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotHandoverRateHigh
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[30m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[30m])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h:5m]))) + 3.8)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2h:5m]))) + 20)
-            and group by (job, bot, channel) (bot_chats_started_total offset 150m))[150m:30m] offset 166h)
-            or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
-            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[30m]))) >= 5))
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="handover"} > 1
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
+              unless window:bot_baseline:explained_by_llm{kpi="handover"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
-            baseline: usual
+            baseline: learned
             module: handover
             severity: warning
-            window: 30m
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: |-
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[30m])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-        - alert: BotHandoverRateHigh
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[3h])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h:15m]))) + 3.8)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h:15m]))) + 20)
-            and group by (job, bot, channel) (bot_chats_started_total offset 9h))[5h:1h] offset 164h)
-            or 0.19 * group by (job, bot, channel) (bot_chats_started_total), 0.03)
-            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[3h]))) >= 5))
-          for: 1m
-          keep_firing_for: 1h
-          labels:
-            baseline: usual
-            module: handover
-            severity: warning
-            window: 3h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-        - alert: BotHandoverRateHigh
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) < 2000)
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2d:2h]))) + 3.8)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2d:2h]))) + 20)
-            and group by (job, bot, channel) (bot_chats_started_total offset 3d))[30h:6h] offset 6d)
-            or 0.19 * group by (job, bot, channel) (bot_chats_started_total offset 1d), 0.03)
-            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d]))) >= 5))
-          for: 1m
-          keep_firing_for: 4h
-          labels:
-            baseline: usual
-            module: handover
-            severity: warning
-            window: 1d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of chats included a request for a human agent.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1d])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-        - alert: BotHandoverRateHigh
-          expr: |-
-            group by (job, bot, channel) (ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",window!="now"})
-            or group by (job, bot, channel) (ALERTS{alertname="BotHandoverRateHigh",window="now"})
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[3h])))
-            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h] offset 165h)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h] offset 165h))), 0.03)
-          keep_firing_for: 10m
-          labels:
-            module: handover
-            severity: warning
-            window: now
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotHandoverRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              Users ask for a human agent in a high percentage of chats.{{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)))
-              / (sum(max without (instance, pod) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))
+              Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))
               - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d)))
               or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotHandoverRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])))
-              / (sum(max without (instance, pod) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
-        - alert: BotHandoverFell
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+        # The chat handover rate, if it is above 30% in a window that has enough chats, unless the bot reaches 24% on ordinary days.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
+        - record: kpi:bot_rate:above_default_threshold
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h])))
-            < 0.33 * (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h] offset 1d)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2h] offset 1d)))
-            * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2h]))) >= 20)
-            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h])))
-            >= 0.33 * (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h] offset 7d)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2h] offset 7d)))
-            * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[2h]))))
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[2h] offset 1d))) >= 20
-          for: 15m
+            (
+              sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
+              / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) > 0.3
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50
+              or sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
+              / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) > 0.3
+              unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h])))
+              / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h]))) <= 0.3
+              and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
+              unless (
+                sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
+                / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) <= 0.3
+                and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 12.5
+              )
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50
+            )
+            unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
+            + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
+            >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
+          labels:
+            kpi: handover
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="handover"}
+              + 4 * sqrt(window:bot_baseline:observed{kpi="handover"} + 4)
+            )
+            / window:bot_baseline:observations{kpi="handover"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
+          labels:
+            kpi: handover
+        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
+        - alert: BotHandoverRateHigh
+          expr: |-
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="handover"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
+              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.15
+              or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="handover"}[7d:10m])
+            )
+          for: 10m
           keep_firing_for: 10m
           labels:
+            baseline: fixed
             module: handover
             severity: warning
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -14400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'Users of bot {{ $labels.bot }} on {{ $labels.channel }} may be unable to ask for a human agent. The expected number is the number of chats in the last 2 hours, multiplied by the chat handover rate at the same time yesterday. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            dashboard_url: |-
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])))
+              / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))) > 0.3
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: |-
+              Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d]))) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d])))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
+        # The windows that have less than 33% of the usual handovers, minus 3 for chance.
+        # That share is lower for a bot whose rate varies much from day to day.
+        - record: window:bot_baseline:far_below_usual
+          expr: |-
+            window:bot_baseline:observed{kpi="handover"}
+            < clamp_max(
+              window:bot_baseline:expected{kpi="handover"}
+              / (window:bot_baseline:expected{kpi="handover"} + window:bot_baseline:tolerance{kpi="handover"}) / 2, 0.33
+            )
+            * window:bot_baseline:expected{kpi="handover"} - 3
+          labels:
+            kpi: handover
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            alertname: BotHandoverFell
+            kpi: handover
+        # 1 while the alert has to continue, and 0 if hardly any handovers are expected or after a recovery.
+        # A recovery is a window since the alert began that has clearly more than half of the usual handovers.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) window:bot_baseline:expected{kpi="handover"} > 10
+              unless on (job, bot, channel) (
+                window:bot_baseline:observed{kpi="handover"} > window:bot_baseline:expected{kpi="handover"} / 2 + 3
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotHandoverFell
+            kpi: handover
+        # Fires if the chat handover rate is clearly below 33% of its usual value, and then until it is above half of that value.
+        - alert: BotHandoverFell
+          expr: |-
+            group by (job, bot, channel) (
+              (
+                window:bot_baseline:far_below_usual{kpi="handover",window=~"3h|8h|1d|3d|7d"}
+                or window:bot_baseline:far_below_usual{kpi="handover",window="1h"}
+                and window:bot_baseline:far_below_usual{kpi="handover",window="1h"} offset 30m
+              )
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
+            )
+          for: 15m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: handover
+            severity: warning
+          annotations:
+            dashboard_url: |-
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the number of chats with a handover request fell to {{ $value | printf "%.0f" }} in the last 2 hours, less than 33% of the expected number.'
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
+              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+    - name: bot-handover.alerts
+      interval: 1m
+      rules:
+        # Fires if the p75 handover wait time in the last 1h is above 5m.
         - alert: BotHandoverWaitLong
           expr: |-
             histogram_quantile(0.75, sum by (job, bot, channel, le) (max without (instance, pod) (increase(bot_handover_wait_seconds_bucket[1h])))) > 300
@@ -185,6 +343,7 @@ spec:
             description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests. To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ $value | humanizeDuration }} in the last hour (threshold 5 minutes).'
+        # Fires if a user has waited longer than 10m for a human agent.
         - alert: BotHandoverWaitLong
           expr: |-
             max by (job, bot, channel) (max without (instance, pod) (bot_handover_oldest_recent_wait_seconds)) > 600
@@ -204,6 +363,7 @@ spec:
             description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time. To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
+        # Fires if the missed handover rate in the last 1d is above 50%.
         - alert: BotHandoverUnanswered
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_handover_unanswered_total[1d])))
@@ -229,6 +389,7 @@ spec:
     - name: bot-chats.alerts
       interval: 1m
       rules:
+        # Fires if the bot has not responded for 10m.
         - alert: BotSilent
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[10m]))) >= 20
@@ -245,6 +406,7 @@ spec:
             description: 'In the last 10 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 10 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
+        # Fires if the bot has not responded for 45m.
         - alert: BotSilent
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[45m]))) >= 15
@@ -261,6 +423,7 @@ spec:
             description: 'In the last 45 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 45 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
+        # Fires if the bot has not responded for 1d.
         - alert: BotSilent
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) >= 5
@@ -277,6 +440,7 @@ spec:
             description: 'In the last day, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 1 day, although users sent {{ $value | printf "%.0f" }} messages.'
+        # Fires if the p90 response time in the last 10m is above 10s.
         - alert: BotAnswersSlow
           expr: |-
             histogram_quantile(0.9, sum by (job, bot, channel, le) (max without (instance, pod) (increase(bot_response_seconds_bucket{sender="bot"}[10m])))) > 10
@@ -291,108 +455,423 @@ spec:
             description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses. To find out what the affected chats have in common, run: bot-exporter why BotAnswersSlow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
+    - name: bot-chats.alerts.fallback
+      interval: 1m
+      rules:
+        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+        - record: window:bot_baseline:observations
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: fallback
+        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+        - record: window:bot_baseline:observed
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: fallback
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
+        - record: window:bot_baseline:expected
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: fallback
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[20m])), "window", "20m", "", "")
+              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[3h])), "window", "3h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: fallback
+        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+        - record: window:bot_baseline:tolerance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[20m])), "window", "20m", "", "")
+              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: fallback
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
+          expr: |-
+            (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="fallback"}
+                + window:bot_baseline:tolerance{kpi="fallback"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="fallback",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+            )
+          labels:
+            kpi: fallback
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            alertname: BotFallbackRateHigh
+            kpi: fallback
+        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+        - record: kpi:bot_incident:size
+          expr: |-
+            max by (job, bot, channel) (
+              (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+              / window:bot_baseline:observations{kpi="fallback"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.5)
+              and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            kpi: fallback
+        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="fallback"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="fallback"} < 0.5
+                and (
+                  window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="fallback"}))
+                )
+                / window:bot_baseline:observations{kpi="fallback"}
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotFallbackRateHigh
+            kpi: fallback
+        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (1 - 1 / (window:bot_baseline:deviation{kpi="fallback"} > 1))
+            * (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
+            / window:bot_baseline:observations{kpi="fallback"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: fallback
+        # Fires if the fallback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotFallbackRateHigh
+          expr: |-
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="fallback"} > 1
+              unless on (job, bot, channel, window) (
+                window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"}
+                unless on (job, bot, channel) window:bot_baseline:expected{kpi="fallback",window="1d"}
+                + window:bot_baseline:tolerance{kpi="fallback",window="1d"} / 2
+                >= 0.16 * window:bot_baseline:observations{kpi="fallback",window="1d"}
+              )
+              unless window:bot_baseline:explained_by_llm{kpi="fallback"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1
+            )
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: chats
+            severity: warning
+          annotations:
+            dashboard_url: |-
+              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+        # The fallback rate, if it is above 20% in a window that has enough bot messages, unless very few chats cause it.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
+        - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1h])))
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) > 0.2
             and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) >= 100
+            unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
+            < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
+          labels:
+            kpi: fallback
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="fallback"}
+              + 4 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 4)
+            )
+            / window:bot_baseline:observations{kpi="fallback"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
+          labels:
+            kpi: fallback
+        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is certainly below 15% or has stayed below the threshold for 7d.
+        - alert: BotFallbackRateHigh
+          expr: |-
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="fallback"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}[1h])
+              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.1
+              or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback"} > 0
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="fallback"} < 0.15
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="fallback"}[7d:10m])
+            )
           for: 10m
           keep_firing_for: 10m
           labels:
+            baseline: fixed
             module: chats
             severity: warning
-            window: 1h
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last hour (threshold 20%).'
-        - alert: BotFallbackRateHigh
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[1h]))) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
+    - name: bot-chats.alerts.abandonment
+      interval: 1m
+      rules:
+        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[30m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[30m])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[2h:5m]))) + 2.6)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[2h:5m]))) + 20)
-            and group by (job, bot, channel) (bot_messages_total offset 150m))[150m:30m] offset 166h)
-            or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
-            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[30m]))) >= 5))
-          for: 1m
-          keep_firing_for: 10m
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
+            )
           labels:
-            baseline: usual
-            module: chats
-            severity: warning
-            window: 30m
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-        - alert: BotFallbackRateHigh
+            kpi: abandonment
+        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[3h])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[6h:15m]))) + 2.6)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[6h:15m]))) + 20)
-            and group by (job, bot, channel) (bot_messages_total offset 9h))[5h:1h] offset 164h)
-            or 0.13 * group by (job, bot, channel) (bot_messages_total), 0.03)
-            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[3h]))) >= 5))
-          for: 1m
-          keep_firing_for: 1h
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
+            )
           labels:
-            baseline: usual
-            module: chats
-            severity: warning
-            window: 3h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-        - alert: BotFallbackRateHigh
+            kpi: abandonment
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
+        - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1d])))
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1d]))) < 2000)
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[2d:2h]))) + 2.6)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[2d:2h]))) + 20)
-            and group by (job, bot, channel) (bot_messages_total offset 3d))[30h:6h] offset 6d)
-            or 0.13 * group by (job, bot, channel) (bot_messages_total offset 1d), 0.03)
-            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1d]))) >= 5))
-          for: 1m
-          keep_firing_for: 4h
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
+            )
           labels:
-            baseline: usual
-            module: chats
-            severity: warning
-            window: 1d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of bot messages were fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-        - alert: BotFallbackRateHigh
+            kpi: abandonment
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
           expr: |-
-            group by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",window!="now"})
-            or group by (job, bot, channel) (ALERTS{alertname="BotFallbackRateHigh",window="now"})
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[3h])))
-            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[6h] offset 165h)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[6h] offset 165h))), 0.03)
-          keep_firing_for: 10m
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
+              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
+            )
           labels:
-            module: chats
-            severity: warning
-            window: now
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotFallbackRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.{{ with query (printf `sum(max without (instance, pod) (increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)))
-              / (sum(max without (instance, pod) (increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotFallbackRateHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])))
-              / (sum(max without (instance, pod) (increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
+            kpi: abandonment
+        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+        - record: window:bot_baseline:tolerance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m])), "window", "20m", "", "")
+              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: abandonment
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
+          expr: |-
+            (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="abandonment"}
+                + window:bot_baseline:tolerance{kpi="abandonment"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="abandonment",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+            )
+          labels:
+            kpi: abandonment
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            alertname: BotChatsAbandoned
+            kpi: abandonment
+        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+        - record: kpi:bot_incident:size
+          expr: |-
+            max by (job, bot, channel) (
+              (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+              / window:bot_baseline:observations{kpi="abandonment"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.5)
+              and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            kpi: abandonment
+        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="abandonment"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="abandonment"} < 0.5
+                and (
+                  window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="abandonment"}))
+                )
+                / window:bot_baseline:observations{kpi="abandonment"}
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotChatsAbandoned
+            kpi: abandonment
+        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (1 - 1 / (window:bot_baseline:deviation{kpi="abandonment"} > 1))
+            * (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
+            / window:bot_baseline:observations{kpi="abandonment"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: abandonment
+        # Fires if the abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotChatsAbandoned
+          expr: |-
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="abandonment"} > 1
+              unless on (job, bot, channel, window) (
+                window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"}
+                unless on (job, bot, channel) window:bot_baseline:expected{kpi="abandonment",window="1d"}
+                + window:bot_baseline:tolerance{kpi="abandonment",window="1d"} / 2
+                >= 0.24 * window:bot_baseline:observations{kpi="abandonment",window="1d"}
+              )
+              unless window:bot_baseline:explained_by_llm{kpi="abandonment"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1
+            )
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: chats
+            severity: warning
+          annotations:
+            dashboard_url: |-
+              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: |-
+              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))
+              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d)))
+              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+        # The abandonment rate, if it is above 30% in a window that has enough engaged chats.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
+        - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h])))
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h]))) > 0.3
@@ -400,231 +879,428 @@ spec:
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m]))) > 0.3
             and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m]))) >= 15
             and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h]))) >= 60
+          labels:
+            kpi: abandonment
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="abandonment"}
+              + 4 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 4)
+            )
+            / window:bot_baseline:observations{kpi="abandonment"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
+          labels:
+            kpi: abandonment
+        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
+        - alert: BotChatsAbandoned
+          expr: |-
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="abandonment"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}[6h])
+              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="8h"}[1h]) > 0.15
+              or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment"} > 0
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="abandonment"}[7d:10m])
+            )
           for: 15m
           keep_firing_for: 10m
           labels:
+            baseline: fixed
             module: chats
             severity: warning
-            window: 6h
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
-              In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback. The rate over the last 90 minutes shows no recovery.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h])))
+              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h])))
               - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h] offset 1d)))
               or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 6 hours (threshold 30%).'
-        - alert: BotChatsAbandoned
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[30m])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[2h:5m]))) + 3.8)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2h:5m]))) + 20)
-            and group by (job, bot, channel) (bot_chats_outcome_total offset 150m))[150m:30m] offset 166h)
-            or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
-            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[30m]))) >= 5))
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            baseline: usual
-            module: chats
-            severity: warning
-            window: 30m
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[30m])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-        - alert: BotChatsAbandoned
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[3h])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h:15m]))) + 3.8)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h:15m]))) + 20)
-            and group by (job, bot, channel) (bot_chats_outcome_total offset 9h))[5h:1h] offset 164h)
-            or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total), 0.03)
-            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h]))) >= 5))
-          for: 1m
-          keep_firing_for: 1h
-          labels:
-            baseline: usual
-            module: chats
-            severity: warning
-            window: 3h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-        - alert: BotChatsAbandoned
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d])))
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[1d]))) < 2000)
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[2d:2h]))) + 3.8)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[2d:2h]))) + 20)
-            and group by (job, bot, channel) (bot_chats_outcome_total offset 3d))[30h:6h] offset 6d)
-            or 0.19 * group by (job, bot, channel) (bot_chats_outcome_total offset 1d), 0.03)
-            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[1d]))) >= 5))
-          for: 1m
-          keep_firing_for: 4h
-          labels:
-            baseline: usual
-            module: chats
-            severity: warning
-            window: 1d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of engaged chats ended with an unanswered user message or with a fallback.{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[1d])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-        - alert: BotChatsAbandoned
-          expr: |-
-            group by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",alertstate="firing",window!="now"})
-            or group by (job, bot, channel) (ALERTS{alertname="BotChatsAbandoned",window="now"})
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[3h])))
-            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h] offset 165h)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h] offset 165h))), 0.03)
-          keep_firing_for: 10m
-          labels:
-            module: chats
-            severity: warning
-            window: now
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotChatsAbandoned",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[7d:1h] offset 1d)))
-              / (sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))
-              - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d)))
-              or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotChatsAbandoned",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[%[4]s])))
-              / (sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
-    - name: bot-segments.alerts
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[6h]))) > 0` $labels.job $labels.bot $labels.channel) }} In the last 6 hours, {{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[6h])))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'
+    - name: bot-segments.alerts.segment_outcome
       interval: 2m
       rules:
+        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+        - record: window:bot_baseline:observations
+          expr: |-
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: segment_outcome
+        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+        - record: window:bot_baseline:observed
+          expr: |-
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: segment_outcome
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
+        - record: window:bot_baseline:expected
+          expr: |-
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: segment_outcome
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
+          expr: |-
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
+              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: segment_outcome
+        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+        - record: window:bot_baseline:tolerance
+          expr: |-
+            sum by (job, bot, channel, segment, outcome, window) (
+              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])), "window", "20m", "", "")
+              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: segment_outcome
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 7 for small samples)
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="segment_outcome"}
+              - window:bot_baseline:expected{kpi="segment_outcome"}
+            )
+            / (
+              7 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="segment_outcome"}
+                + window:bot_baseline:tolerance{kpi="segment_outcome"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="segment_outcome",window=~"3d|7d"}
+              unless on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+            )
+          labels:
+            kpi: segment_outcome
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, segment, outcome, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            kpi: segment_outcome
+        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+        - record: kpi:bot_incident:size
+          expr: |-
+            max by (job, bot, channel, segment, outcome) (
+              (
+                window:bot_baseline:observed{kpi="segment_outcome"}
+                - window:bot_baseline:expected{kpi="segment_outcome"}
+              )
+              / window:bot_baseline:observations{kpi="segment_outcome"}
+              and topk by (job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.5)
+              and on (job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            kpi: segment_outcome
+        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel, segment, outcome) (
+              ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel, segment, outcome) (
+                window:bot_baseline:observations{kpi="segment_outcome"} > 0
+                and on (job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+              )
+              unless on (job, bot, channel, segment, outcome) (
+                window:bot_baseline:deviation{kpi="segment_outcome"} < 0.5
+                and (
+                  window:bot_baseline:observed{kpi="segment_outcome"}
+                  - window:bot_baseline:expected{kpi="segment_outcome"}
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="segment_outcome"}))
+                )
+                / window:bot_baseline:observations{kpi="segment_outcome"}
+                < on (job, bot, channel, segment, outcome) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+                and on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotSegmentUnhealthy
+            kpi: segment_outcome
+        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (1 - 1 / (window:bot_baseline:deviation{kpi="segment_outcome"} > 1))
+            * (
+              window:bot_baseline:observed{kpi="segment_outcome"}
+              - window:bot_baseline:expected{kpi="segment_outcome"}
+            )
+            / window:bot_baseline:observations{kpi="segment_outcome"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: segment_outcome
+        # Fires if a segment's escalation or abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotSegmentUnhealthy
           expr: |-
-            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[30m])))
-            > clamp_min((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d))
-            or 0 * max without (instance, pod) (bot_segment_chats_total)) + 3)
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d))), 0.05)
-            * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[30m]))) + 25)
-            * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[30m]))) >= 20))
+            group by (job, bot, channel, segment, outcome) (
+              window:bot_baseline:deviation{kpi="segment_outcome"} > 1.3
+              unless window:bot_baseline:explained_by_llm{kpi="segment_outcome"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
+              unless on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
-            baseline: usual
+            baseline: learned
             module: segments
             severity: warning
-            window: 30m
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 30 minutes, {{ $value | printf "%.0f" }} chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
-              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ $value | printf "%.0f" }} chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 30 minutes, which is unusually many.'
-        - alert: BotSegmentUnhealthy
-          expr: |-
-            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[2h])))
-            > clamp_min((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d))
-            or 0 * max without (instance, pod) (bot_segment_chats_total)) + 3)
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d))), 0.05)
-            * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[2h]))) + 25)
-            * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[2h]))) >= 20))
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            baseline: usual
-            module: segments
-            severity: warning
-            window: 2h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -14400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 2 hours, {{ $value | printf "%.0f" }} chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
-              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ $value | printf "%.0f" }} chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 2 hours, which is unusually many.'
-        - alert: BotSegmentUnhealthy
-          expr: |-
-            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8h])))
-            > clamp_min((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 1d))
-            or 0 * max without (instance, pod) (bot_segment_chats_total)) + 3)
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 1d))), 0.05)
-            * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[8h]))) + 25)
-            * (2.5 + 80 / (sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8h]))) >= 20))
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            baseline: usual
-            module: segments
-            severity: warning
-            window: 8h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -57600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 8 hours, {{ $value | printf "%.0f" }} chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
-              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ $value | printf "%.0f" }} chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 8 hours, which is unusually many.'
-        - alert: BotSegmentUnhealthy
-          expr: |-
-            sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[3d])))
-            > clamp_min((sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[8d:1d] offset 3d))
-            or 0 * max without (instance, pod) (bot_segment_chats_total)) + 3)
-            / ignoring (outcome) group_left () sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred"}[8d:1d] offset 3d))), 0.05)
-            * ignoring (outcome) group_left () (sum by (job, bot, channel, segment) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"contained|resolved|transferred",segment!="__other__"}[3d]))) + 25)
-            * (2.2 + 80 / (sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[3d]))) >= 20))
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            baseline: usual
-            module: segments
-            severity: warning
-            window: 3d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 3 days, {{ $value | printf "%.0f" }} chats of segment {{ $labels.segment }} {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }}. That is far more than usual for this segment.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 3d))) or vector(0))
-              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 3d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the week before, the rate was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
-            summary: 'Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ $value | printf "%.0f" }} chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last 3 days, which is unusually many.'
-        - alert: BotSegmentUnhealthy
-          expr: |-
-            group by (job, bot, channel, segment, outcome) (ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",window!="now"})
-            or group by (job, bot, channel, segment, outcome) (ALERTS{alertname="BotSegmentUnhealthy",window="now"})
-            and sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[1d])))
-            > 2 * sum by (job, bot, channel, segment, outcome) (max without (instance, pod) (increase(bot_segment_chats_total{outcome=~"escalated|abandoned"}[1d] offset 7d)))
-          keep_firing_for: 10m
-          labels:
-            module: segments
-            severity: warning
-            window: now
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,alertname="BotSegmentUnhealthy",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[7d:1h] offset 1d))) or vector(0))
-              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: |-
+              http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual. To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
             summary: |-
-              Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the {{ if eq $labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is unusually high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,alertname="BotSegmentUnhealthy",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `(sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q}[%[6]s]))) or vector(0))
-              / (sum(max without (instance, pod) (increase(bot_segment_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome!="unengaged"}[%[6]s]))) > 0)` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
-    - name: bot-feedback.alerts
+              Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+    - name: bot-feedback.alerts.negative_feedback
       interval: 1m
       rules:
+        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+        - record: window:bot_baseline:observations
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: negative_feedback
+        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+        - record: window:bot_baseline:observed
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: negative_feedback
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
+        - record: window:bot_baseline:expected
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: negative_feedback
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
+              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: negative_feedback
+        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+        - record: window:bot_baseline:tolerance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m])), "window", "20m", "", "")
+              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: negative_feedback
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="negative_feedback"}
+              - window:bot_baseline:expected{kpi="negative_feedback"}
+            )
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="negative_feedback"}
+                + window:bot_baseline:tolerance{kpi="negative_feedback"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="negative_feedback",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+            )
+          labels:
+            kpi: negative_feedback
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            alertname: BotNegativeFeedbackHigh
+            kpi: negative_feedback
+        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+        - record: kpi:bot_incident:size
+          expr: |-
+            max by (job, bot, channel) (
+              (
+                window:bot_baseline:observed{kpi="negative_feedback"}
+                - window:bot_baseline:expected{kpi="negative_feedback"}
+              )
+              / window:bot_baseline:observations{kpi="negative_feedback"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.5)
+              and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            kpi: negative_feedback
+        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="negative_feedback"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="negative_feedback"} < 0.5
+                and (
+                  window:bot_baseline:observed{kpi="negative_feedback"}
+                  - window:bot_baseline:expected{kpi="negative_feedback"}
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="negative_feedback"}))
+                )
+                / window:bot_baseline:observations{kpi="negative_feedback"}
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotNegativeFeedbackHigh
+            kpi: negative_feedback
+        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (1 - 1 / (window:bot_baseline:deviation{kpi="negative_feedback"} > 1))
+            * (
+              window:bot_baseline:observed{kpi="negative_feedback"}
+              - window:bot_baseline:expected{kpi="negative_feedback"}
+            )
+            / window:bot_baseline:observations{kpi="negative_feedback"}
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: negative_feedback
+        # Fires if the negative feedback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotNegativeFeedbackHigh
+          expr: |-
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="negative_feedback"} > 1
+              unless on (job, bot, channel, window) (
+                window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
+                unless on (job, bot, channel) window:bot_baseline:expected{kpi="negative_feedback",window="1d"}
+                + window:bot_baseline:tolerance{kpi="negative_feedback",window="1d"} / 2
+                >= 0.32 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
+              )
+              unless window:bot_baseline:explained_by_llm{kpi="negative_feedback"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1
+            )
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: feedback
+            severity: warning
+          annotations:
+            dashboard_url: |-
+              http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+        # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings, unless very few chats cause it.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
+        - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[1d])))
             / sum by (job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) > 0.4
@@ -632,110 +1308,69 @@ spec:
             / sum by (job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h]))) <= 0.4
             and sum by (job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
             and sum by (job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) >= 100
+            unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
+            < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
+          labels:
+            kpi: negative_feedback
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="negative_feedback"}
+              + 4 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 4)
+            )
+            / window:bot_baseline:observations{kpi="negative_feedback"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
+          labels:
+            kpi: negative_feedback
+        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is certainly below 30% or has stayed below the threshold for 7d.
+        - alert: BotNegativeFeedbackHigh
+          expr: |-
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}[1d])
+              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.2
+              or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}[7d:10m])
+            )
           for: 30m
           keep_firing_for: 10m
           labels:
+            baseline: fixed
             module: feedback
             severity: warning
-            window: 1d
           annotations:
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). The rate over the last 6 hours shows no recovery. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 40%).'
-        - alert: BotNegativeFeedbackHigh
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[30m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[30m])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[2h:5m]))) + 5)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[2h:5m]))) + 20)
-            and group by (job, bot, channel) (bot_feedback_total offset 150m))[150m:30m] offset 166h)
-            or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
-            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[30m]))) >= 5))
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            baseline: usual
-            module: feedback
-            severity: warning
-            window: 30m
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-        - alert: BotNegativeFeedbackHigh
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[3h])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[6h:15m]))) + 5)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[6h:15m]))) + 20)
-            and group by (job, bot, channel) (bot_feedback_total offset 9h))[5h:1h] offset 164h)
-            or 0.25 * group by (job, bot, channel) (bot_feedback_total), 0.03)
-            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[3h]))) >= 5))
-          for: 1m
-          keep_firing_for: 1h
-          labels:
-            baseline: usual
-            module: feedback
-            severity: warning
-            window: 3h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-        - alert: BotNegativeFeedbackHigh
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[1d])))
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[1d]))) < 2000)
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[2d:2h]))) + 5)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[2d:2h]))) + 20)
-            and group by (job, bot, channel) (bot_feedback_total offset 3d))[30h:6h] offset 6d)
-            or 0.25 * group by (job, bot, channel) (bot_feedback_total offset 1d), 0.03)
-            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[1d]))) >= 5))
-          for: 1m
-          keep_firing_for: 4h
-          labels:
-            baseline: usual
-            module: feedback
-            severity: warning
-            window: 1d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of feedback ratings were negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-        - alert: BotNegativeFeedbackHigh
-          expr: |-
-            group by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",window!="now"})
-            or group by (job, bot, channel) (ALERTS{alertname="BotNegativeFeedbackHigh",window="now"})
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[3h])))
-            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating="negative"}[6h] offset 165h)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_feedback_total{rating=~"positive|negative"}[6h] offset 165h))), 0.03)
-          keep_firing_for: 10m
-          labels:
-            module: feedback
-            severity: warning
-            window: now
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotNegativeFeedbackHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).{{ with query (printf `sum(max without (instance, pod) (increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[7d:1h] offset 1d)))
-              / (sum(max without (instance, pod) (increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotNegativeFeedbackHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[%[4]s])))
-              / (sum(max without (instance, pod) (increase(bot_feedback_total{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(max without (instance, pod) (delta(bot_feedback_ratings{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[1d]))) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(max without (instance, pod) (delta(bot_feedback_ratings{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[1d])))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'
     - name: bot-satisfaction.alerts
       interval: 1m
       rules:
+        # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
         - alert: BotCSATLow
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) < 3.5
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) >= 50
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d]))) >= 50) < 3.5
+            and (
+              sum by (job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
+              or sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h])))
+              / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h]))) >= 1)
+              + 3 / sqrt(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h])))) < 3.5
+            )
+            unless on (job, bot, channel) (
+              count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
+              or count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+              unless on (job, bot, channel) sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[1d:1h])))
+              / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d:1h]))) >= 1)
+              + 3 / sqrt(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d:1h])))) < 3.5
+            )
+            or sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h]))) >= 1)
+            < 3.5 + clamp(3 / sqrt(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h])))), 0.05, 0.3)
+            and on (job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -745,98 +1380,26 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5, below the threshold of 3.5.'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
+        # Fires if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before.
         - alert: BotCSATDropped
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[30m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[30m])))
-            < (min_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[2h:5m]))) + 76)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[2h:5m]))) + 20)
-            and group by (job, bot, channel) (bot_csat_score_count offset 150m))[150m:30m] offset 166h)
-            or (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[8d:1d] offset 1d))) + 76)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[8d:1d] offset 1d))) + 20)
-            or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-            - sqrt(0.11 + 36 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[30m]))) >= 5))
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            baseline: usual
-            module: satisfaction
-            severity: warning
-            window: 30m
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 30 minutes, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last 30 minutes, which is unusually low.'
-        - alert: BotCSATDropped
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[3h])))
-            < (min_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[6h:15m]))) + 76)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[6h:15m]))) + 20)
-            and group by (job, bot, channel) (bot_csat_score_count offset 9h))[5h:1h] offset 164h)
-            or (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[8d:1d] offset 1d))) + 76)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[8d:1d] offset 1d))) + 20)
-            or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-            - sqrt(0.11 + 28 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[3h]))) >= 5))
-          for: 1m
-          keep_firing_for: 1h
-          labels:
-            baseline: usual
-            module: satisfaction
-            severity: warning
-            window: 3h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 3 hours, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last 3 hours, which is unusually low.'
-        - alert: BotCSATDropped
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[1d])))
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d]))) < 2000)
-            < (min_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[2d:2h]))) + 76)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[2d:2h]))) + 20)
-            and group by (job, bot, channel) (bot_csat_score_count offset 3d))[30h:6h] offset 6d)
-            or (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[8d:1d] offset 1d))) + 76)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[8d:1d] offset 1d))) + 20)
-            or 3.8 * group by (job, bot, channel) (bot_csat_score_count))
-            - sqrt(0.04 + 23 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d]))) >= 5))
-          for: 1m
-          keep_firing_for: 4h
-          labels:
-            baseline: usual
-            module: satisfaction
-            severity: warning
-            window: 1d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating was {{ $value | printf "%.2f" }} in the last day, which is unusually low.'
-        - alert: BotCSATDropped
-          expr: |-
-            group by (job, bot, channel) (ALERTS{alertname="BotCSATDropped",alertstate="firing",window!="now"})
-            or group by (job, bot, channel) (ALERTS{alertname="BotCSATDropped",window="now"})
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[3h])))
-            < sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[6h] offset 165h)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[6h] offset 165h))) - 0.2
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h] offset 7d)))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h] offset 7d))) >= 200)
+            - sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h])))
+            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h]))) >= 200) > 0.4
+            unless sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])))
+          for: 1h
           keep_firing_for: 10m
           labels:
             module: satisfaction
             severity: warning
-            window: now
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotCSATDropped",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with query (printf `sum(max without (instance, pod) (increase(bot_csat_score_sum{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d)))
-              / (sum(max without (instance, pod) (increase(bot_csat_score_count{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2f" }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
-            summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is unusually low{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotCSATDropped",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_csat_score_sum{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s])))
-              / (sum(max without (instance, pod) (increase(bot_csat_score_count{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2f" }} in the last {{ $window }}{{ end }}{{ end }}.
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating fell by {{ $value | printf "%.2f" }} points (threshold 0.4).'
+        # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
         - alert: BotCSATResponseCollapsed
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d])))
@@ -855,17 +1418,201 @@ spec:
             description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken. To find out what the affected chats have in common, run: bot-exporter why BotCSATResponseCollapsed{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
+    - name: bot-satisfaction.alerts.csat
+      interval: 1m
+      rules:
+        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+        - record: window:bot_baseline:observations
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: csat
+        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+        - record: window:bot_baseline:observed
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: csat
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
+        - record: window:bot_baseline:expected
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: csat
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[20m])), "window", "20m", "", "")
+              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[3h])), "window", "3h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: csat
+        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+        - record: window:bot_baseline:tolerance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[20m])), "window", "20m", "", "")
+              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: csat
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 5 for small samples)
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
+          expr: |-
+            (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
+            / (5 + sqrt(4 ^ 2 * window:bot_baseline:variance{kpi="csat"} + window:bot_baseline:tolerance{kpi="csat"} ^ 2))
+            unless (
+              window:bot_baseline:observations{kpi="csat",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+            )
+          labels:
+            kpi: csat
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            alertname: BotCSATDropped
+            kpi: csat
+        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+        - record: kpi:bot_incident:size
+          expr: |-
+            max by (job, bot, channel) (
+              (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
+              / window:bot_baseline:observations{kpi="csat"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.5)
+              and on (job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            kpi: csat
+        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (window:bot_baseline:observations{kpi="csat"} > 0 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d]))
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="csat"} < 0.5
+                and (
+                  window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="csat"}))
+                )
+                / window:bot_baseline:observations{kpi="csat"}
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotCSATDropped
+            kpi: csat
+        # The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.
+        - record: window:bot_baseline:explained_by_llm
+          expr: |-
+            (1 - 1 / (window:bot_baseline:deviation{kpi="csat"} > 1))
+            * (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
+            / window:bot_baseline:observations{kpi="csat"} / 4
+            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          labels:
+            kpi: csat
+        # Fires if the average CSAT rating is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+        - alert: BotCSATDropped
+          expr: |-
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="csat"} > 1 unless window:bot_baseline:explained_by_llm{kpi="csat"}
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1
+            )
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: satisfaction
+            severity: warning
+          annotations:
+            dashboard_url: |-
+              http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
+            summary: |-
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
+              / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
+              / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-traffic.alerts
       interval: 1m
       rules:
+        # Fires if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
-            (min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 500
-            and max_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h])))[6h:1h]) > 1500
-            or min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 500
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 1500)
+            (
+              min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 500
+              and max_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h:30m])))[6h:1h]) > 1500
+              or min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 500
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 1500
+            )
+            unless (
+              min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 20070m) < 250
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h] offset 8m))) < 500
+            )
             unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[8m]))) > 0
-            and on (job) max by (job) (max without (instance, pod) (bot_exporter_ready)) == 1
+            unless sum by (job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"}))
+            > sum by (job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 6m))
+            and on (job) bot_exporter_ready == 1
+            and on (job) bot_exporter_ready offset 6m == 1
+            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
+            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"})
+            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[18m]))) > 0
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -876,15 +1623,29 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
+        # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
-            (min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 50
-            and max_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h])))[6h:1h]) > 150
-            or min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 50
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 150)
+            (
+              min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 50
+              and max_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h:30m])))[6h:1h]) > 150
+              or min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 50
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 150
+            )
+            unless (
+              min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 20070m) < 25
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h] offset 50m))) < 50
+            )
             unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[50m]))) > 0
-            and on (job) max by (job) (max without (instance, pod) (bot_exporter_ready)) == 1
+            unless sum by (job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"}))
+            > sum by (job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 48m))
+            and on (job) bot_exporter_ready == 1
+            and on (job) bot_exporter_ready offset 48m == 1
+            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
+            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"})
+            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h]))) > 0
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -895,14 +1656,24 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
+        # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
-            (min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 15
-            or min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 15
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 15)
+            (
+              min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 9990m) > 15
+              or min_over_time(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h])))[3h:30m] offset 1350m) > 15
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[6h]))) > 15
+            )
             unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[3h]))) > 0
-            and on (job) max by (job) (max without (instance, pod) (bot_exporter_ready)) == 1
+            unless sum by (job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"}))
+            > sum by (job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 178m))
+            and on (job) bot_exporter_ready == 1
+            and on (job) bot_exporter_ready offset 178m == 1
+            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
+            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"})
+            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[70m]))) > 0
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -913,13 +1684,25 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time.'
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
+        # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
-            count_over_time((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d] offset 7d))) > 4
-            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) > 0)[5d:1d]) >= 3
+            count_over_time(
+              (
+                sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d] offset 7d))) > 4
+                unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1d]))) > 0
+              )[5d:1d]
+            ) >= 3
             unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[3d]))) > 0
-            and on (job) max by (job) (max without (instance, pod) (bot_exporter_ready)) == 1
+            unless sum by (job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"}))
+            > sum by (job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 4318m))
+            and on (job) bot_exporter_ready == 1
+            and on (job) bot_exporter_ready offset 4318m == 1
+            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
+            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"})
+            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[70m]))) > 0
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -930,154 +1713,257 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days, although it got messages on {{ $value }} of the same weekdays a week earlier.'
-    - name: bot-llm.alerts
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more{{ if gt $value 1.0 }}, although it got messages on {{ $value }} of the same weekdays a week earlier{{ end }}.'
+    - name: bot-llm.alerts.llm_errors
       interval: 1m
       rules:
-        - alert: BotModelErrorsHigh
+        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+        - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) > 0.1
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 50
-          for: 5m
-          keep_firing_for: 10m
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
+            )
           labels:
-            module: llm
-            severity: warning
-            window: 15m
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 15 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m])))
-              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m] offset 1d)))
-              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 15 minutes (threshold 10%).'
-        - alert: BotModelErrorsHigh
+            kpi: llm_errors
+        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+        - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) > 0.1
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[90m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[90m]))) > 0.1
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[90m]))) >= 12.5
-            unless (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) <= 0.1
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 12.5)
-            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) >= 50
-          for: 5m
-          keep_firing_for: 10m
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
+            )
           labels:
-            module: llm
-            severity: warning
-            window: 6h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 6 hours, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed. The rate over the last 90 minutes shows no recovery.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h])))
-              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h] offset 1d)))
-              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[6h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 6 hours (threshold 10%).'
+            kpi: llm_errors
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
+        - record: window:bot_baseline:expected
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: llm_errors
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: llm_errors
+        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+        - record: window:bot_baseline:tolerance
+          expr: |-
+            sum by (job, bot, channel, window) (
+              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: llm_errors
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
+          expr: |-
+            (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="llm_errors"}
+                + window:bot_baseline:tolerance{kpi="llm_errors"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="llm_errors",window=~"3d|7d"}
+              unless on (job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
+            )
+          labels:
+            kpi: llm_errors
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            alertname: BotModelErrorsHigh
+            kpi: llm_errors
+        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+        - record: kpi:bot_incident:size
+          expr: |-
+            max by (job, bot, channel) (
+              (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+              / window:bot_baseline:observations{kpi="llm_errors"}
+              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="llm_errors"} > 0.5)
+              and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            kpi: llm_errors
+        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel) (
+              ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel) (
+                window:bot_baseline:observations{kpi="llm_errors"} > 0
+                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+              )
+              unless on (job, bot, channel) (
+                window:bot_baseline:deviation{kpi="llm_errors"} < 0.5
+                and (
+                  window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"}
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="llm_errors"}))
+                )
+                / window:bot_baseline:observations{kpi="llm_errors"}
+                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotModelErrorsHigh
+            kpi: llm_errors
+        # The rise in other rates that reported LLM errors explain, which is 2 times their own rise. Other alerts read this series.
+        - record: window:bot_llm_errors:impact
+          expr: |-
+            2 * sum by (job, bot, window) (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+            / (sum by (job, bot, window) (window:bot_baseline:observations{kpi="llm_errors"}) > 0)
+            and on (job, bot) (
+              window:bot_alert:fired_ratio{kpi="llm_errors",window="7d",severity!="info"}
+              or ALERTS{alertname="BotModelErrorsHigh",severity!="info"}
+            )
+          labels:
+            kpi: llm_errors
+        # Fires if the LLM error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
         - alert: BotModelErrorsHigh
           expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[30m])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[30m])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[2h:5m]))) + 1.4)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[2h:5m]))) + 20)
-            and group by (job, bot, channel) (bot_llm_calls_total offset 150m))[150m:30m] offset 166h)
-            or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
-            * (1.6 + 40 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[30m]))) >= 5))
+            group by (job, bot, channel) (
+              window:bot_baseline:deviation{kpi="llm_errors"} > 1
+              unless on (job, bot, channel, window) (
+                window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"}
+                unless on (job, bot, channel) window:bot_baseline:expected{kpi="llm_errors",window="1d"}
+                + window:bot_baseline:tolerance{kpi="llm_errors",window="1d"} / 2
+                >= 0.08 * window:bot_baseline:observations{kpi="llm_errors",window="1d"}
+              )
+              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="llm_errors",alertname="BotModelErrorsHigh"}[1d]) == 1
+            )
           for: 1m
           keep_firing_for: 10m
           labels:
-            baseline: usual
+            baseline: learned
             module: llm
             severity: warning
-            window: 30m
           annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            dashboard_url: |-
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m])))
-              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m] offset 1d)))
-              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[30m])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-        - alert: BotModelErrorsHigh
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[3h])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h:15m]))) + 1.4)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h:15m]))) + 20)
-            and group by (job, bot, channel) (bot_llm_calls_total offset 9h))[5h:1h] offset 164h)
-            or 0.07 * group by (job, bot, channel) (bot_llm_calls_total), 0.03)
-            * (1.6 + 32 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[3h]))) >= 5))
-            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[1h])))
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1h]))) > 30) < 0.04
-          for: 1m
-          keep_firing_for: 1h
-          labels:
-            baseline: usual
-            module: llm
-            severity: warning
-            window: 3h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))
-              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d)))
-              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-        - alert: BotModelErrorsHigh
-          expr: |-
-            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[1d])))
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1d]))) < 500)
-            > clamp_min(max_over_time(((sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[2d:2h]))) + 1.4)
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[2d:2h]))) + 20)
-            and group by (job, bot, channel) (bot_llm_calls_total offset 3d))[30h:6h] offset 6d)
-            or 0.07 * group by (job, bot, channel) (bot_llm_calls_total offset 1d), 0.03)
-            * (1.6 + 24 / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[1d]))) >= 5))
-          for: 1m
-          keep_firing_for: 4h
-          labels:
-            baseline: usual
-            module: llm
-            severity: warning
-            window: 1d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: |-
-              In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of LLM calls failed.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d])))
-              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d] offset 1d)))
-              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[1d])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-        - alert: BotModelErrorsHigh
-          expr: |-
-            group by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",window!="now"})
-            or group by (job, bot, channel) (ALERTS{alertname="BotModelErrorsHigh",window="now"})
-            and (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[3h])))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[3h])))
-            > 1.3 * clamp_min(sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h] offset 165h)))
-            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h] offset 165h))), 0.03)
-            unless sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[1h])))
-            / (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[1h]))) > 30) < 0.04)
-          keep_firing_for: 10m
-          labels:
-            module: llm
-            severity: warning
-            window: now
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotModelErrorsHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              A high percentage of the bot's LLM calls fail.{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[7d:1h] offset 1d)))
-              / (sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))
+              A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))
               - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d)))
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,alertname="BotModelErrorsHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[%[4]s])))
-              / (sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[%[4]s]))) > 0)` $labels.job $labels.bot $labels.channel $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
+              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+        # The LLM error rate, if it is above 10% in a window that has enough LLM calls.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
+        - record: kpi:bot_rate:above_default_threshold
+          expr: |-
+            sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) > 0.1
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 50
+            or sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[6h])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) > 0.1
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[90m])))
+            / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[90m]))) > 0.1
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[90m]))) >= 12.5
+            unless (
+              sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{error!=""}[15m])))
+              / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) <= 0.1
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[15m]))) >= 12.5
+            )
+            and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total[6h]))) >= 50
+          labels:
+            kpi: llm_errors
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="llm_errors"}
+              + 4 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 4)
+            )
+            / window:bot_baseline:observations{kpi="llm_errors"}
+            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
+          labels:
+            kpi: llm_errors
+        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is certainly below 7.5% or has stayed below the threshold for 7d.
+        - alert: BotModelErrorsHigh
+          expr: |-
+            group by (job, bot, channel) (
+              kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
+              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+              or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors"} > 0
+              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
+              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="llm_errors"}[7d:10m])
+            )
+          for: 5m
+          keep_firing_for: 10m
+          labels:
+            baseline: fixed
+            module: llm
+            severity: warning
+          annotations:
+            dashboard_url: |-
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[15m])))
+              / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m]))) > 0.1
+              and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m]))) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: |-
+              A high percentage of the bot's LLM calls fail.{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m])))
+              - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m] offset 1d)))
+              or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
+            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate rose above 10%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m]))) > 0` $labels.job $labels.bot $labels.channel) }} In the last 15 minutes, {{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[15m])))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[6h]))) > 0` $labels.job $labels.bot $labels.channel) }} In the last 6 hours, {{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[6h])))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}'
+    - name: bot-llm.alerts
+      interval: 1m
+      rules:
+        # Fires if the LLM cost in the last 1d is unusually high.
         - alert: BotModelCostHigh
           expr: |-
             sum by (job, bot, channel, currency) (max without (instance, pod) (increase(bot_llm_cost_total[1d])))
@@ -1101,122 +1987,231 @@ spec:
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{bot=%[1]q,channel=%[2]q}[1d])))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelCostHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
-    - name: bot-tools.alerts
+    - name: bot-tools.alerts.tool_errors
       interval: 1m
       rules:
+        # The sample size in each window. Short windows suit busy bots, and long windows small bots.
+        - record: window:bot_baseline:observations
+          expr: |-
+            sum by (job, bot, channel, tool, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: tool_errors
+        # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
+        - record: window:bot_baseline:observed
+          expr: |-
+            sum by (job, bot, channel, tool, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: tool_errors
+        # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
+        - record: window:bot_baseline:expected
+          expr: |-
+            sum by (job, bot, channel, tool, window) (
+              label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: tool_errors
+        # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
+        - record: window:bot_baseline:variance
+          expr: |-
+            sum by (job, bot, channel, tool, window) (
+              label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(1.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.7 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.4 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.3 * avg without (instance, pod) (increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: tool_errors
+        # How much worse the total is on an ordinary bad day. Such days even out in long windows.
+        - record: window:bot_baseline:tolerance
+          expr: |-
+            sum by (job, bot, channel, tool, window) (
+              label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m])), "window", "20m", "", "")
+              or label_replace(1.2 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h])), "window", "1h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])), "window", "3h", "", "")
+              or label_replace(avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])), "window", "8h", "", "")
+              or label_replace(0.9 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])), "window", "1d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])), "window", "3d", "", "")
+              or label_replace(0.75 * avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h])), "window", "7d", "", "")
+            )
+          labels:
+            kpi: tool_errors
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 3 for small samples)
+        # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
+        - record: window:bot_baseline:deviation
+          expr: |-
+            (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
+            / (
+              3 + sqrt(
+                4 ^ 2 * window:bot_baseline:variance{kpi="tool_errors"}
+                + window:bot_baseline:tolerance{kpi="tool_errors"} ^ 2
+              )
+            )
+            unless (
+              window:bot_baseline:observations{kpi="tool_errors",window=~"3d|7d"}
+              unless on (job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
+            )
+          labels:
+            kpi: tool_errors
+        # The share of each window in which an alert was firing. A window without the alert has no series.
+        - record: window:bot_alert:fired_ratio
+          expr: |-
+            max by (job, bot, channel, tool, alertname, baseline, severity, window) (
+              label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[8h:5m]) / 96, "window", "8h", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1d:5m]) / 288, "window", "1d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3d:5m]) / 864, "window", "3d", "", "")
+              or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[7d:5m]) / 2016, "window", "7d", "", "")
+            )
+          labels:
+            alertname: BotToolErrorsHigh
+            kpi: tool_errors
+        # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
+        - record: kpi:bot_incident:size
+          expr: |-
+            max by (job, bot, channel, tool) (
+              (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
+              / window:bot_baseline:observations{kpi="tool_errors"}
+              and topk by (job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.5)
+              and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            kpi: tool_errors
+        # 1 while the alert has to continue, and 0 after a week without observations or after a recovery. A recovery is a window
+        # since the alert began that is close to usual, and that is still better than the incident if we add a margin for luck.
+        # The last line supplies the 0.
+        - record: kpi:bot_incident:ongoing
+          expr: |-
+            max by (job, bot, channel, tool) (
+              ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+              and on (job, bot, channel, tool) (
+                window:bot_baseline:observations{kpi="tool_errors"} > 0
+                and on (job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+              )
+              unless on (job, bot, channel, tool) (
+                window:bot_baseline:deviation{kpi="tool_errors"} < 0.5
+                and (
+                  window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
+                  + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="tool_errors"}))
+                )
+                / window:bot_baseline:observations{kpi="tool_errors"}
+                < on (job, bot, channel, tool) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+                and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9
+              )
+              or 0 * ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+            )
+          labels:
+            alertname: BotToolErrorsHigh
+            kpi: tool_errors
+        # Fires if the tool error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
         - alert: BotToolErrorsHigh
+          expr: |-
+            group by (job, bot, channel, tool) (
+              window:bot_baseline:deviation{kpi="tool_errors"} > 1
+              unless on (job, bot, channel, tool, window) (
+                window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"}
+                unless on (job, bot, channel, tool) window:bot_baseline:expected{kpi="tool_errors",window="1d"}
+                + window:bot_baseline:tolerance{kpi="tool_errors",window="1d"} / 2
+                >= 0.16 * window:bot_baseline:observations{kpi="tool_errors",window="1d"}
+              )
+              unless on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"}
+              or last_over_time(kpi:bot_incident:ongoing{kpi="tool_errors",alertname="BotToolErrorsHigh"}[1d]) == 1
+            )
+          for: 1m
+          keep_firing_for: 10m
+          labels:
+            baseline: learned
+            module: llm
+            severity: warning
+          annotations:
+            dashboard_url: |-
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
+            summary: |-
+              Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
+              and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.7)
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+        # The tool error rate, if it is above 20% in a window that has enough calls to the tool.
+        # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
+        - record: kpi:bot_rate:above_default_threshold
           expr: |-
             sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
             / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) > 0.2
             and sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) >= 40
+          labels:
+            kpi: tool_errors
+        # The highest plausible rate in each window since the fixed threshold began to fire.
+        - record: window:bot_rate:upper_bound
+          expr: |-
+            (
+              window:bot_baseline:observed{kpi="tool_errors"}
+              + 4 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 4)
+            )
+            / window:bot_baseline:observations{kpi="tool_errors"}
+            and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
+          labels:
+            kpi: tool_errors
+        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is certainly below 15% or has stayed below the threshold for 7d.
+        - alert: BotToolErrorsHigh
+          expr: |-
+            group by (job, bot, channel, tool) (
+              kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
+              unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
+              or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
+              and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors"} > 0
+              unless on (job, bot, channel, tool) window:bot_rate:upper_bound{kpi="tool_errors"} < 0.15
+              and on (job, bot, channel, tool) present_over_time(kpi:bot_rate:above_default_threshold{kpi="tool_errors"}[7d:10m])
+            )
           for: 10m
           keep_firing_for: 10m
           labels:
+            baseline: fixed
             module: llm
             severity: warning
-            window: 1h
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the calls to one tool fail. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last hour (threshold 20%).'
-        - alert: BotToolErrorsHigh
-          expr: |-
-            sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[30m])))
-            / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[30m])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[2h:5m]))) + 2.6)
-            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[2h:5m]))) + 20)
-            and group by (job, bot, channel, tool) (bot_tool_calls_total offset 150m))[150m:30m] offset 166h)
-            or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total), 0.03)
-            * (1.6 + 40 / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[30m]))) >= 5))
-          for: 1m
-          keep_firing_for: 10m
-          labels:
-            baseline: usual
-            module: llm
-            severity: warning
-            window: 30m
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes, which is unusually high.'
-        - alert: BotToolErrorsHigh
-          expr: |-
-            sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[3h])))
-            / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[3h])))
-            > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[6h:15m]))) + 2.6)
-            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[6h:15m]))) + 20)
-            and group by (job, bot, channel, tool) (bot_tool_calls_total offset 9h))[5h:1h] offset 164h)
-            or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total), 0.03)
-            * (1.6 + 32 / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[3h]))) >= 5))
-            unless sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
-            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) > 30) < 0.04
-          for: 1m
-          keep_firing_for: 1h
-          labels:
-            baseline: usual
-            module: llm
-            severity: warning
-            window: 3h
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 3 hours, {{ $value | printf "%.2g" | humanizePercentage }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 3 hours, which is unusually high.'
-        - alert: BotToolErrorsHigh
-          expr: |-
-            sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1d])))
-            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1d]))) < 500)
-            > clamp_min(max_over_time(((sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[2d:2h]))) + 2.6)
-            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[2d:2h]))) + 20)
-            and group by (job, bot, channel, tool) (bot_tool_calls_total offset 3d))[30h:6h] offset 6d)
-            or 0.13 * group by (job, bot, channel, tool) (bot_tool_calls_total offset 1d), 0.03)
-            * (1.6 + 24 / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1d]))) >= 5))
-          for: 1m
-          keep_firing_for: 4h
-          labels:
-            baseline: usual
-            module: llm
-            severity: warning
-            window: 1d
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of calls to the tool failed, so the bot may be unable to complete tasks that need this tool. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day, which is unusually high.'
-        - alert: BotToolErrorsHigh
-          expr: |-
-            group by (job, bot, channel, tool) (ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",window!="now"})
-            or group by (job, bot, channel, tool) (ALERTS{alertname="BotToolErrorsHigh",window="now"})
-            and (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[3h])))
-            / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[3h])))
-            > 1.3 * clamp_min(sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[6h] offset 165h)))
-            / sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[6h] offset 165h))), 0.03)
-            unless sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total{error!=""}[1h])))
-            / (sum by (job, bot, channel, tool) (max without (instance, pod) (increase(bot_tool_calls_total[1h]))) > 30) < 0.04)
-          keep_firing_for: 10m
-          labels:
-            module: llm
-            severity: warning
-            window: now
-          annotations:
-            dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,alertname="BotToolErrorsHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -86400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: |-
-              A high percentage of the calls to one tool fail.{{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,error!=""}[7d:1h] offset 1d)))
-              / (sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q}[7d:1h] offset 1d))) > 0)` $labels.job $labels.bot $labels.channel $labels.tool) }} In the previous week, the value was {{ . | first | value | printf "%.2g" | humanizePercentage }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
-            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: |-
-              Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate is too high{{ with query (printf `ALERTS{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,alertname="BotToolErrorsHigh",alertstate="firing",window!="now"}` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,error!=""}[%[5]s])))
-              / (sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q}[%[5]s]))) > 0)` $labels.job $labels.bot $labels.channel $labels.tool $window) }}: {{ . | first | value | printf "%.2g" | humanizePercentage }} in the last {{ $window }}{{ end }}{{ end }}.
+            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate rose above 20%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q}[1h]))) > 0` $labels.job $labels.bot $labels.channel $labels.tool) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,error!=""}[1h])))` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed.{{ end }}'
     - name: bot-quality.alerts
       interval: 1m
       rules:
+        # Fires if the guardrail block rate in the last 1h is unusually high.
         - alert: BotBlocksAboveLastWeek
           expr: |-
             sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[1h])))
-            > 2 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)))
+            > 2 * (sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h)))
+            or 0 * sum by (job, bot, channel) (max without (instance, pod) (bot_guardrail_checks_total)))
             / sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total[7d:1h] offset 1h))) + 0.05
             unless 12 * sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[10m])))
             < sum by (job, bot, channel) (max without (instance, pod) (increase(bot_guardrail_checks_total{result="blocked"}[1h])))
@@ -1233,15 +2228,33 @@ spec:
             description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points. To find out what the affected chats have in common, run: bot-exporter why BotBlocksAboveLastWeek{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
+        # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
         - alert: BotEvaluationScoreDropped
           expr: |-
             sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
             / sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d])))
-            and abs(sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
-            / sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d])))
-            - sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 1d)))
-            / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 1d))) >= 50))
-            > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d]))) >= 50))
+            and (
+              abs(
+                sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
+                / sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d])))
+                - sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 1d)))
+                / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 1d))) >= 50)
+              )
+              > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d]))) >= 50))
+              or sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 4d)))
+              / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 4d))) >= 50)
+              - sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[4d:1h])))
+              / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[4d:1h]))) >= 50) > 0.1
+              and sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 4d)))
+              / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 4d))) >= 50)
+              - sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d:1h])))
+              / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d:1h]))) >= 50) > 0.1
+              or sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[7d:1h] offset 4d)))
+              / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 4d))) >= 50)
+              - sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d:1h])))
+              / (sum by (job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d:1h]))) >= 1) > 0.05
+              and on (job, bot, channel, evaluator) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+            )
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -1249,12 +2262,13 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'The alert compares the last day with the previous 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently. To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently. To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} changed by more than 0.1, to {{ $value | printf "%.2f" }}.'
     - name: bot-stream.alerts
       interval: 1m
       rules:
+        # Fires if the p90 event delay in the last 15m is above 15m.
         - alert: BotEventsLate
           expr: |-
             histogram_quantile(0.9, sum by (job, bot, channel, le) (max without (instance, pod) (increase(bot_event_delay_seconds_bucket[15m])))) > 900
@@ -1269,6 +2283,7 @@ spec:
             description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
+        # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
         - alert: BotEventsAllRejected
           expr: |-
             sum by (job) (max without (instance, pod) (increase(bot_events_rejected_total[10m]))) > 20
@@ -1283,6 +2298,7 @@ spec:
             description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
             summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
+        # Fires if the rejection rate in the last 30m is above 10%.
         - alert: BotEventsRejectedHigh
           expr: |-
             sum by (job, kind) (max without (instance, pod) (increase(bot_events_rejected_total[30m])))
@@ -1299,6 +2315,7 @@ spec:
             description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
             summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
+        # Fires if the number of messages lost in the last 1h is above 100.
         - alert: BotEventsLost
           expr: sum by (job) (max without (instance, pod) (increase(bot_events_lost_total[1h]))) > 100
           labels:
@@ -1309,6 +2326,7 @@ spec:
             description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
+        # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
         - alert: BotEventsLost
           expr: sum by (job) (max without (instance, pod) (increase(bot_events_lost_total[1h]))) > 0 <= 100
           labels:
@@ -1319,6 +2337,7 @@ spec:
             description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
+        # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
         - alert: BotSeriesNearLimit
           expr: sum by (job, metric, label) (max without (instance, pod) (increase(bot_label_overflow_total[1d]))) > 0
           labels:
@@ -1339,6 +2358,7 @@ spec:
     - name: bot-exporter.alerts
       interval: 1m
       rules:
+        # Fires if none of a job's exporters could be scraped for most of the last 10m.
         - alert: BotExporterDown
           expr: |-
             group by (job) (last_over_time(bot_exporter_ready[1d] offset 10m))
@@ -1353,6 +2373,7 @@ spec:
             description: Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
             summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
+        # Fires if none of a job's exporters is ready.
         - alert: BotExporterNotReady
           expr: max by (job, partition) (max_over_time(bot_exporter_ready[5m])) == 0
           for: 10m
@@ -1364,6 +2385,7 @@ spec:
             description: Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
             summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
+        # Fires if none of a job's standalone receivers could be scraped for most of the last 10m.
         - alert: BotReceiverDown
           expr: |-
             group by (job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
@@ -1380,6 +2402,7 @@ spec:
             description: Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
             summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
+        # Fires if the embedded NATS server has used more than 80% of its storage.
         - alert: BotReceiverDown
           expr: last_over_time(bot_exporter_embedded_storage_usage_ratio[5m]) > 0.8
           for: 5m
@@ -1392,6 +2415,7 @@ spec:
             description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and rejects new events when it is full.'
+        # Fires if at least one of the configured partitions has no ready exporter.
         - alert: BotPartitionMissing
           expr: |-
             max by (job) (last_over_time(bot_exporter_partitions[5m]))
@@ -1405,6 +2429,7 @@ spec:
             description: The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
             summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
+        # Fires if the exporters of a job report different numbers of partitions.
         - alert: BotPartitionsMixed
           expr: |-
             max by (job) (last_over_time(bot_exporter_partitions[5m]))
@@ -1418,6 +2443,7 @@ spec:
             description: The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
             summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
+        # Fires if more than 0 events arrived in the wrong partition in the last 1h.
         - alert: BotEventsMisplaced
           expr: sum by (job) (max without (instance, pod) (increase(bot_exporter_misplaced_events_total[1h]))) > 0
           labels:
@@ -1428,6 +2454,7 @@ spec:
             description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
             summary: 'Job {{ $labels.job }}: events arrived in the wrong partition (about {{ $value | printf "%.0f" }} in the last hour), so users may be counted twice.'
+        # Fires if the timestamp of the first event that an exporter counted changed in the last 1d.
         - alert: BotCountedAnew
           expr: |-
             max_over_time((bot_exporter_first_event_timestamp_seconds > 0)[1d:1m])
@@ -1440,6 +2467,7 @@ spec:
             description: In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
+        # Fires if an exporter reports that the NATS stream no longer matches its saved position.
         - alert: BotStreamIdentityBroken
           expr: max by (job, field) (last_over_time(bot_exporter_stream_mismatch[5m])) > 0
           for: 1m
@@ -1451,6 +2479,7 @@ spec:
             description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
             summary: 'Job {{ $labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
+        # Fires if NATS lost more than 0 messages in the last 1h.
         - alert: BotBrokerLostMessages
           expr: sum by (job) (max without (instance, pod) (increase(bot_exporter_broker_lost_messages_total[1h]))) > 0
           labels:
@@ -1461,6 +2490,7 @@ spec:
             description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
             summary: 'Job {{ $labels.job }}: the NATS server lost its newest messages (about {{ $value | printf "%.0f" }} in the last hour), so KPIs may be too low.'
+        # Fires if the backlog is above 10000 messages.
         - alert: BotExporterLagging
           expr: |-
             last_over_time(bot_exporter_lag_messages[5m]) > 10000
@@ -1474,6 +2504,7 @@ spec:
             description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is behind the NATS stream (message backlog {{ $value | humanize }}): KPIs are out of date.'
+        # Fires if the exporter last saved its counters to disk more than 5m ago.
         - alert: BotCheckpointStale
           expr: last_over_time(bot_exporter_checkpoint_age_seconds[5m]) > 300
           for: 5m
@@ -1485,6 +2516,7 @@ spec:
             description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the last checkpoint is {{ $value | humanizeDuration }} old (threshold 5 minutes).'
+        # Fires if replicas report different hashes of their state at the same position in the stream.
         - alert: BotReplicasDiverged
           expr: |-
             min by (job, basis) (max by (job, basis, slot) (bot_exporter_state_digest_sequence)
@@ -1498,6 +2530,7 @@ spec:
             description: Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
             summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
+        # Fires if the last configuration reload failed.
         - alert: BotConfigReloadFailed
           expr: last_over_time(bot_exporter_config_last_reload_successful[5m]) == 0
           for: 5m
@@ -1509,6 +2542,7 @@ spec:
             description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} failed to reload its configuration file: the next restart may fail.'
+        # Fires if the clocks of the NATS server and the exporter differ by more than 1m.
         - alert: BotBrokerClockOff
           expr: abs(last_over_time(bot_exporter_broker_clock_offset_seconds[5m])) > 60
           for: 10m
@@ -1520,6 +2554,7 @@ spec:
             description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: its clock and the NATS server''s clock differ by {{ $value | humanizeDuration }} (threshold 1 minute).'
+        # Fires if the NATS server's clock was ahead and has been set back.
         - alert: BotBrokerClockOff
           expr: last_over_time(bot_exporter_clock_stalled_until_timestamp_seconds[5m]) > time() + 60
           labels:
@@ -1531,6 +2566,7 @@ spec:
             description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: no chats will close until {{ $value | humanizeTimestamp }}, because the NATS server''s clock was ahead.'
+        # Fires if an exporter reports that the stream does not store the expected subjects, or fails to copy messages from another stream.
         - alert: BotStreamUnread
           expr: max by (job, setting) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin"}[5m])) > 0
           for: 5m
@@ -1542,6 +2578,7 @@ spec:
             description: The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
             summary: 'Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
+        # Fires if the number of KPI series is above 90% of the limit in `limits.series`.
         - alert: BotSeriesNearLimit
           expr: last_over_time(bot_exporter_series[5m]) / last_over_time(bot_exporter_series_limit[5m]) > 0.9
           for: 15m
@@ -1553,6 +2590,7 @@ spec:
             description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the KPI metrics use {{ $value | printf "%.2g" | humanizePercentage }} of the series limit (threshold 90%).'
+        # Fires if the oldest span that no receiver has processed was stored more than 2m ago.
         - alert: BotReceiverLagging
           expr: max by (job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120
           for: 10m
@@ -1564,6 +2602,7 @@ spec:
             description: The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
             summary: 'Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old (threshold 2 minutes), so chats from traces are counted late.'
+        # Fires if a job's receivers lost more than 0 spans in the last 1h.
         - alert: BotReceiverLostSpans
           expr: |-
             sum by (job) (sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
