@@ -50,11 +50,9 @@ var incidents = []incident{
 // knownMisses lists the traffic levels at which an alert misses its goal. Thresholds that meet it
 // raise too many false alarms, because the rules must estimate the usual value that the limit knows.
 var knownMisses = map[string][]int{
-	"Handovers 11% → 22%":             {100, 4_000},
+	"Handovers 11% → 22%":             {100},
 	"CSAT 4.2 → 3.0":                  {100},
-	"CSAT 4.2 → 3.7":                  {100, 1_000, 4_000},
-	"Abandonment 8% → 25%":            {100},
-	"Negative feedback 20% → 50%":     {100, 4_000},
+	"CSAT 4.2 → 3.7":                  {100},
 	"Segment not contained 18% → 85%": {100, 1_000},
 }
 
