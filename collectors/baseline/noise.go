@@ -23,7 +23,7 @@ func (r residual) logOdds() float64 { return r.excess / r.variance }
 
 // noise says how much a KPI varies around its daily rhythm on ordinary days.
 type noise struct {
-	// dispersion is the variance within a day, relative to that of independent failures. It is above 1 if
+	// dispersion is the variance within a day, relative to the variance of independent failures. It is above 1 if
 	// failures come in bursts, and below 1 for ratings that are not all extreme.
 	dispersion float64
 	// swing is the standard deviation from day to day that chance does not explain, in log-odds.

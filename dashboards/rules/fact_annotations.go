@@ -13,9 +13,12 @@ const (
 	ratingFormat  = `printf "%.2f"`
 )
 
-// quotedDeviation is the deviation above which a notification can refer to a window. It is below 1, because the
-// window that started an alert is often slightly below its threshold again when the notification is sent.
-const quotedDeviation = 0.7
+// unusualWindows returns the windows that are worse than usual. If there are none, it returns the window that comes
+// closest, because the window that started an alert is often just below its threshold when the notification is sent.
+func (c comparison) unusualWindows() promql.Expr {
+	deviation := c.series(deviationSeries).Each()
+	return deviation.Where(">", 1).Or(deviation.Where(">", calmDeviation).Top(1))
+}
 
 // facts describes a summary such as "Bot shop on web: 41 of 120 chats had a handover in the last 3h, where 15 are usual."
 type facts struct {

@@ -10,8 +10,10 @@ import (
 // Its label window has the shortest unusual window, to which the alert's notification also refers.
 func IncidentWindows() promql.Expr {
 	each := func(d *metric.Def) promql.Expr { return promql.Scope{}.Of(d).Each() }
-	subject := []metric.Label{promql.Job, metric.Bot, metric.Channel, collectors.Tool, collectors.Segment, segmentOutcome, collectors.BaselineKPI}
-	unusual := each(deviationSeries).Where(">", quotedDeviation).Or(each(lowSeries))
+	subject := []metric.Label{
+		promql.Job, metric.Bot, metric.Channel, collectors.Tool, collectors.Segment, segmentOutcome, collectors.BaselineKPI,
+	}
+	unusual := each(deviationSeries).Where(">", 1).Or(each(lowSeries))
 	shortest := each(increaseOf(collectors.BaselineObservations)).And(unusual).Lowest(subject...)
 	return each(ongoingSeries).MulCopying(alertWindow, shortest, subject...).Aggregate("group", append(subject, alertName, alertWindow)...)
 }

@@ -124,7 +124,7 @@ func alertGroups(cfg Config, module string, alerts []*Alert) []group {
 	return groups
 }
 
-// add appends an alert, and those of its recording rules that the group lacks.
+// add appends an alert, preceded by any of its recording rules that are missing from the group.
 func (g *group) add(cfg Config, a *Alert) {
 	for _, record := range a.records {
 		if !slices.ContainsFunc(g.Rules, func(r rule) bool { return r.Expr == record.Expr }) {

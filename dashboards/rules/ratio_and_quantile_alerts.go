@@ -87,7 +87,7 @@ type shareAlert struct {
 	baseline        *collectors.Baseline
 	affected        string // completes the sentence "41 of 120", such as "LLM calls failed"
 	followsLLM      bool   // an LLM outage raises the rate
-	oftenHigh       bool   // many healthy bots are above the default threshold, so it is no target
+	oftenHigh       bool   // many healthy bots are above the default threshold, so it is not a target
 	manyPerChat     bool   // the baseline caps the influence of each chat
 	oneUserCanRaise bool   // an angry user can push the rate above the threshold
 

@@ -62,8 +62,7 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 		a.pending = new(minute)
 	}
 	a.Summary = u.facts.prefix + u.problem
-	unusual := func(c comparison) promql.Expr { return c.series(deviationSeries).Each().Where(">", quotedDeviation) }
-	a.facts, a.linkStart = u.facts.templates(c, unusual)
+	a.facts, a.linkStart = u.facts.templates(c, comparison.unusualWindows)
 	a.Threshold = fmt.Sprintf("%s is worse than usual in any window, unless %s, and then until it has recovered", u.name, exceptions)
 	c.addLearned(a)
 }

@@ -141,21 +141,21 @@ func (b *ratedBot) publish(count int, quality chatQuality) {
 	}
 }
 
-// fastPrometheus is a server for which a minute takes fastMinute.
+// fastPrometheus is a server for which a minute takes minuteLength.
 type fastPrometheus struct {
 	*proctest.Server
 	t   *testing.T
 	dir string
 }
 
-const fastMinute = 500 * time.Millisecond
+const minuteLength = 500 * time.Millisecond
 
 func startFastPrometheus(t *testing.T, exporter, alertmanager *proctest.Server) fastPrometheus {
 	t.Helper()
 	dir := t.TempDir()
 	config := fmt.Sprintf(`{global: {scrape_interval: %s}, rule_files: [%q],
   alerting: {alertmanagers: [{static_configs: [{targets: [%q]}]}]},
-  scrape_configs: [{job_name: bots, static_configs: [{targets: [%q]}]}]}`, fastMinute, dir+"/*.yml", alertmanager.Address, exporter.Address)
+  scrape_configs: [{job_name: bots, static_configs: [{targets: [%q]}]}]}`, minuteLength, dir+"/*.yml", alertmanager.Address, exporter.Address)
 	return fastPrometheus{promserver.Start(t, promserver.Options{Config: config, Flags: []string{"--rules.alert.resend-delay=5s"}}), t, dir}
 }
 
@@ -166,7 +166,7 @@ func (p fastPrometheus) loadRules(config string, modules ...string) {
 	files, err := rules.Generate(cfg.Rules)
 	require.NoError(p.t, err)
 	for _, module := range modules {
-		text := speedUp(p.t, string(files["prometheus/rules/bot-"+module+".yml"]), fastMinute)
+		text := speedUp(p.t, string(files["prometheus/rules/bot-"+module+".yml"]), minuteLength)
 		require.NoError(p.t, os.WriteFile(filepath.Join(p.dir, module+".yml"), []byte(text), 0o600))
 	}
 	p.Signal(syscall.SIGHUP)

@@ -165,13 +165,15 @@ groups:
         annotations:
           dashboard_url: |-
             http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.7)
+            and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1
+            or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.5)))
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
           summary: |-
             Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-            and window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.7)
+            and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1
+            or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.5)))
             or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The tool error rate, if it is above 20% in a window that has enough calls to the tool.
       # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
