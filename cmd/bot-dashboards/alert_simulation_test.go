@@ -172,6 +172,8 @@ func TestHealthyWeeks(t *testing.T) {
 			"no-traffic@"+simulationStart.AddDate(0, 0, 7*w+3).Format(time.DateOnly)+"T10:00:00Z/4m")
 	}
 	server := promtest.Server{From: simulationStart, Until: simulationStart.Add(weeks * oneWeek), Interval: 10 * time.Minute}
+	// A history starts with its bot's first event, so the exporter seems to be down until then.
+	alerts := slices.DeleteFunc(rules.AlertRules(rules.Defaults()), func(a *rules.Alert) bool { return a.Name == "BotExporterDown" })
 	var mu sync.Mutex
 	count := map[string]int{}
 	t.Run("bots", func(t *testing.T) {
@@ -179,7 +181,7 @@ func TestHealthyWeeks(t *testing.T) {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
 				data := writeBotHistory(t, name, weeks*oneWeek, nil, ordinary...)
-				sent := notifications(t, data, rules.AlertRules(rules.Defaults()), server)
+				sent := notifications(t, data, alerts, server)
 				mu.Lock()
 				defer mu.Unlock()
 				for _, m := range sent {

@@ -39,7 +39,7 @@ const (
 	// Chance explains more than that in a small sample, so these failures and rating points are always allowed.
 	spareFailures, sparePoints = 3, 5
 	// A user who starts several chats dominates a small segment.
-	spareSegmentChats = 7
+	spareSegmentChats = 9
 	// calmDeviation is the deviation below which a KPI is close to its usual value.
 	calmDeviation = 0.5
 	// recoveryFactor is the number of standard deviations by which a window must be better than the incident. It is high,

@@ -58,6 +58,9 @@ func learn(scale baseline.Scale, subject *labels.Builder, counts, sums []promql.
 			list[k].Floats = append(list[k].Floats, promql.FPoint{T: point.T, F: total})
 		}
 	}
+	if s := profile.Totals(); subject.Get("segment") != "" && s.Observed <= spareSegmentChats {
+		return nil // it cannot fire, and evaluating hundreds of such segments is slow
+	}
 	return list
 }
 
@@ -72,4 +75,16 @@ func (h history) evaluate(t *testing.T, alerts []*Alert, from, until, every time
 	require.NoError(t, err)
 	rules := promtest.LoadRules(t, map[string][]byte{rulesDir + "test.yml": text}, ".+")
 	return rules.Evaluate(t, h.History, promtest.Server{From: afterEpoch(from), Until: afterEpoch(until), Interval: every}).Alerts()
+}
+
+// transitions lists when each rule fires and resolves.
+func (h history) transitions(t *testing.T, alerts []*Alert, from, until, every Duration) (list []string) {
+	t.Helper()
+	for _, a := range h.evaluate(t, alerts, time.Duration(from), time.Duration(until), time.Duration(every)) {
+		list = append(list, a.Labels.Get("severity")+" at "+a.From.Sub(afterEpoch(0)).String())
+		if end := a.Until.Sub(afterEpoch(0)); end <= time.Duration(until) {
+			list = append(list, "resolved at "+end.String())
+		}
+	}
+	return list
 }

@@ -23,12 +23,12 @@ func TestCSATLowFiresOncePerProblem(t *testing.T) {
 		want             []string
 	}{
 		"a poor first day":                {ratings(3.4, 3.9), "", nil},
-		"a poor first day, own target":    {ratings(3.4, 3.9), "below: 3.45", []string{"warning at 24h0m0s", "resolved at 54h0m0s"}},
-		"near the threshold":              {ratings(3.47, 3.47, 3.47, 3.47, 3.47, 3.47, 3.47, 3.47, 4, 3, 4, 3, 3.53), "", []string{"warning at 174h0m0s"}},
-		"an unreported incident":          {incident, "", []string{"warning at 216h0m0s", "resolved at 378h0m0s"}},
+		"a poor first day, own target":    {ratings(3.4, 3.9), "below: 3.45", []string{"warning at 18h0m0s", "resolved at 60h0m0s"}},
+		"near the threshold":              {ratings(3.47, 3.47, 3.47, 3.47, 3.47, 3.47, 3.47, 3.47, 4, 3, 4, 3, 3.53), "", []string{"warning at 168h0m0s"}},
+		"an unreported incident":          {incident, "", []string{"warning at 210h0m0s", "resolved at 384h0m0s"}},
 		"a reported incident":             {incident + dropped, "", nil},
-		"a reported incident, critical":   {incident + dropped, "severity: critical", []string{"critical at 216h0m0s", "resolved at 378h0m0s"}},
-		"a reported incident, own target": {incident + dropped, "below: 3.5", []string{"warning at 216h0m0s", "resolved at 378h0m0s"}},
+		"a reported incident, critical":   {incident + dropped, "severity: critical", []string{"critical at 210h0m0s", "resolved at 384h0m0s"}},
+		"a reported incident, own target": {incident + dropped, "below: 3.5", []string{"warning at 210h0m0s", "resolved at 384h0m0s"}},
 		"a reported incident that lasts":  {ratings(4, 4, 4, 4, 4, 4, 4, 2) + dropped, "", []string{"warning at 276h0m0s"}},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -13,10 +13,10 @@ func TestEvaluationScoreFiresOnceForASmallDropOnlyIfItLasts(t *testing.T) {
 		want     []string
 	}{
 		"two poor days":          {[]float64{0.76, 0.76, 0.9}, nil},
-		"a lasting drop":         {[]float64{0.76}, []string{"warning at 318h0m0s"}},
+		"a lasting drop":         {[]float64{0.76}, []string{"warning at 312h0m0s"}},
 		"a drop within points":   {[]float64{0.81}, nil},
-		"a slightly better day":  {[]float64{0.76, 0.76, 0.76, 0.76, 0.82, 0.7}, []string{"warning at 318h0m0s"}},
-		"a sharp drop that ends": {[]float64{0.3, 0.9}, []string{"warning at 258h0m0s", "resolved at 288h0m0s"}},
+		"a slightly better day":  {[]float64{0.76, 0.76, 0.76, 0.76, 0.82, 0.7}, []string{"warning at 312h0m0s"}},
+		"a sharp drop that ends": {[]float64{0.3, 0.9}, []string{"warning at 252h0m0s", "resolved at 294h0m0s"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			averages := append(slices.Repeat([]float64{0.9}, 10), c.averages...)

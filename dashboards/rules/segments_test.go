@@ -94,7 +94,7 @@ func (h history) segmentAlerts(t *testing.T, from, until time.Duration) map[stri
 	t.Helper()
 	const step = 30 * time.Minute
 	found := map[string][]time.Duration{}
-	for _, a := range h.withBaselines(t, 2*scrapeInterval, until).evaluate(t, rulesNamed(t, "BotSegmentUnhealthy", "{}"), from, until, step) {
+	for _, a := range h.withBaselines(t, scrapeInterval, until).evaluate(t, rulesNamed(t, "BotSegmentUnhealthy", "{}"), from, until, step) {
 		key := a.Labels.Get("segment") + " " + a.Labels.Get("outcome")
 		for at := a.From; at.Before(a.Until); at = at.Add(step) {
 			found[key] = append(found[key], at.Sub(afterEpoch(0)))

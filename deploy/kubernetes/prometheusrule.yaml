@@ -997,7 +997,7 @@ spec:
             )
           labels:
             kpi: segment_outcome
-        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 7 for small samples)
+        # How much worse than usual each window is. Above 1, chance (4 standard deviations, plus 9 for small samples)
         # and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.
         - record: window:bot_baseline:deviation
           expr: |-
@@ -1006,7 +1006,7 @@ spec:
               - window:bot_baseline:expected{kpi="segment_outcome"}
             )
             / (
-              7 + sqrt(
+              9 + sqrt(
                 4 ^ 2 * window:bot_baseline:variance{kpi="segment_outcome"}
                 + window:bot_baseline:tolerance{kpi="segment_outcome"} ^ 2
               )
