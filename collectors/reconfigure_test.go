@@ -167,7 +167,12 @@ func TestRaisingBotLimitKeepsTotals(t *testing.T) {
 		want := replayWithChanges(many, lines, nil)
 		at := rapid.IntRange(0, len(lines)-1).Draw(t, "change")
 		have := replayWithChanges(few, lines, map[int]Config{at: many})
-		require.Empty(t, reference.Differences(sumOverPairs(want.set), sumOverPairs(have.set)))
+		wantSums, haveSums := sumOverPairs(want.set), sumOverPairs(have.set)
+		// Each bot learns its own baseline, so the baselines depend on which bots share a label.
+		isBaseline := func(id string, _ float64) bool { return hasAnyPrefix(id, []string{"bot_baseline_"}) }
+		maps.DeleteFunc(wantSums, isBaseline)
+		maps.DeleteFunc(haveSums, isBaseline)
+		require.Empty(t, reference.Differences(wantSums, haveSums))
 		restarted := replayWithChanges(few, lines[:at+1], map[int]Config{at: many}).restarted(t)
 		restarted.applyAll(lines[at+1:])
 		require.Equal(t, series(restarted.set, restarted.set.Clock()), series(have.set, have.set.Clock()))

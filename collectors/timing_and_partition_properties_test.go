@@ -72,7 +72,7 @@ func TestConstantDelayKeepsEventTimeMetrics(t *testing.T) {
 					switch {
 					case hasAnyPrefix(id, rolling):
 						want[id] = later[id]
-					case hasAnyPrefix(id, arriving):
+					case hasAnyPrefix(id, arriving), hasAnyPrefix(id, []string{"bot_baseline_"}): // baselines learn by stream time
 						delete(want, id)
 						delete(have, id)
 					}

@@ -3,16 +3,19 @@ package rules
 import (
 	"fmt"
 	"slices"
-
-	"github.com/bot-exporter/bot-exporter/collectors"
+	"sync"
 )
 
-// quantileKPIs maps each alert on a quantile to the KPI whose histogram it reads.
-var quantileKPIs = map[string]collectors.KPI{
-	"BotAnswersSlow":      collectors.TimeToAnswer,
-	"BotEventsLate":       collectors.DelayOfEvents,
-	"BotHandoverWaitLong": collectors.WaitForOperator,
-}
+// quantileBuckets maps each alert on a quantile to the buckets of the histogram that it reads.
+var quantileBuckets = sync.OnceValue(func() map[string][]float64 {
+	buckets := map[string][]float64{}
+	for _, a := range AlertRules(Defaults()) {
+		if _, ok := a.Settings.(Quantile); ok {
+			buckets[a.Key] = a.Expr.Defs()[0].Buckets
+		}
+	}
+	return buckets
+})
 
 // warnAboutDurationThresholds warns about thresholds that an alert's metric cannot measure.
 func (c *Config) warnAboutDurationThresholds(w *Warnings) {
@@ -35,7 +38,7 @@ func (c *Config) warnAboutDurationThresholds(w *Warnings) {
 func thresholdAdvice(key string, s settings) (above Duration, advice string) {
 	switch s := s.(type) {
 	case Quantile:
-		return s.Above, bucketAdvice(quantileKPIs[key].Numerator.Series[0].Metric.Buckets, s.Above)
+		return s.Above, bucketAdvice(quantileBuckets()[key], s.Above)
 	case Age:
 		if key == "BotHandoverWaitingNow" && s.Above >= hour {
 			return s.Above, "the alert never fires, because it ignores waits of more than 1h; use a shorter duration"

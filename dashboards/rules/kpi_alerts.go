@@ -16,13 +16,12 @@ func kpiAlerts() []alertSpec {
 		alert("BotHandoverRateHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour, day}, Above: 0.3, MinCount: 50,
 		}, Adaptive: automatic}, shareAlert{
-			kpi:     collectors.ChatsHandoverRate,
-			rate:    "chat handover rate",
-			wholes:  "chats",
-			parts:   "included a request for a human agent",
-			meaning: "Users ask for a human agent in a high percentage of chats.",
-			cause:   topicCause(session.Escalated),
-
+			kpi:      collectors.ChatsHandoverRate,
+			rate:     "chat handover rate",
+			wholes:   "chats",
+			parts:    "included a request for a human agent",
+			meaning:  "Users ask for a human agent in a high percentage of chats.",
+			cause:    topicCause(session.Escalated),
 			baseline: collectors.HandoverBaseline, affected: "chats had a handover",
 			followsLLM: true, oftenHigh: true,
 		}.highOrUnusual),
@@ -110,7 +109,6 @@ func kpiAlerts() []alertSpec {
 			parts:  "were fallbacks, which the bot sends when it does not understand the user",
 			meaning: "A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand " +
 				"the user.",
-
 			baseline: collectors.FallbackBaseline, affected: "bot messages were fallbacks",
 			followsLLM: true, manyPerChat: true, oneUserCanRaise: true,
 		}.highOrUnusual),
@@ -123,8 +121,7 @@ func kpiAlerts() []alertSpec {
 			parts:  "ended with an unanswered user message or with a fallback",
 			meaning: "A high percentage of chats end with an unanswered user message, or right after the bot failed to " +
 				"understand the user. Only engaged chats (chats with a user message or a handover) are included.",
-			cause: topicCause(session.Abandoned),
-
+			cause:    topicCause(session.Abandoned),
 			baseline: collectors.AbandonmentBaseline, affected: "engaged chats were abandoned",
 			followsLLM: true,
 		}.highOrUnusual),
@@ -136,12 +133,11 @@ func kpiAlerts() []alertSpec {
 		alert("BotNegativeFeedbackHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 30 * minute}, Windows: []Duration{day}, Above: 0.4, MinCount: 100,
 		}, Adaptive: automatic}, shareAlert{
-			kpi:     collectors.NegativeShare,
-			rate:    "negative feedback rate",
-			wholes:  "feedback ratings",
-			parts:   "were negative (thumbs down)",
-			meaning: "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
-
+			kpi:      collectors.NegativeShare,
+			rate:     "negative feedback rate",
+			wholes:   "feedback ratings",
+			parts:    "were negative (thumbs down)",
+			meaning:  "A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).",
 			baseline: collectors.FeedbackBaseline, affected: "feedback ratings were negative",
 			followsLLM: true, manyPerChat: true, oneUserCanRaise: true,
 		}.highOrUnusual),
@@ -192,7 +188,6 @@ func kpiAlerts() []alertSpec {
 			meaning: "A high percentage of the bot's LLM calls fail.",
 			cause: cause{collectors.FailedLLMCalls.Numerator, collectors.LLMCalls.Label("model"),
 				`Compared with yesterday, errors increased most for the model "%s".`},
-
 			baseline: collectors.LLMErrorBaseline, affected: "LLM calls failed",
 			manyPerChat: true,
 		}.highOrUnusual),
@@ -202,14 +197,13 @@ func kpiAlerts() []alertSpec {
 		alert("BotToolErrorsHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour}, Above: 0.2, MinCount: 40,
 		}, Adaptive: automatic}, shareAlert{
-			kpi:     collectors.FailedCallsOfTools,
-			rate:    "tool error rate",
-			wholes:  "calls to the tool",
-			parts:   "failed, so the bot may be unable to complete tasks that need this tool",
-			meaning: "A high percentage of the calls to one tool fail.",
-			per:     []metric.Label{collectors.Tool},
-			prefix:  "Tool {{ $labels.tool }} of " + botChannelText + ": ",
-
+			kpi:      collectors.FailedCallsOfTools,
+			rate:     "tool error rate",
+			wholes:   "calls to the tool",
+			parts:    "failed, so the bot may be unable to complete tasks that need this tool",
+			meaning:  "A high percentage of the calls to one tool fail.",
+			per:      []metric.Label{collectors.Tool},
+			prefix:   "Tool {{ $labels.tool }} of " + botChannelText + ": ",
 			baseline: collectors.ToolErrorBaseline, affected: "calls failed",
 			manyPerChat: true,
 		}.highOrUnusual),

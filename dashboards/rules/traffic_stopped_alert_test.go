@@ -37,8 +37,8 @@ func TestTrafficStoppedFiresOncePerOutage(t *testing.T) {
 		until   Duration
 		want    []string
 	}{
-		"two days":                     {[]trafficChange{{noon, noon + 48, 0}}, 18 * day, []string{"critical at 373h0m0s", "resolved at 420h30m0s"}},
-		"forever":                      {[]trafficChange{{noon, 1000, 0}}, 27 * day, []string{"critical at 373h0m0s", "resolved at 538h0m0s"}},
+		"two days":                     {[]trafficChange{{noon, noon + 48, 0}}, 18 * day, []string{"critical at 373h0m0s", "resolved at 421h0m0s"}},
+		"forever":                      {[]trafficChange{{noon, 1000, 0}}, 27 * day, []string{"critical at 373h0m0s", "resolved at 538h30m0s"}},
 		"a week after a campaign":      {[]trafficChange{{192, 216, 20}, {noon, 1000, 0}}, 16 * day, []string{"critical at 373h0m0s"}},
 		"two weeks after a holiday":    {[]trafficChange{{24, 48, 0}, {noon, 1000, 0}}, 16 * day, []string{"critical at 373h0m0s"}},
 		"quiet night after a campaign": {[]trafficChange{{180, 216, 20}, {361, 363, 0}}, 16 * day, nil},

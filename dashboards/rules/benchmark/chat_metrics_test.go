@@ -105,7 +105,7 @@ func newChatMetrics(a *activity) *chatMetrics {
 			bad:      shared(`bot_feedback_total{rating="negative"}`, `bot_feedback_ratings{rating="negative"}`),
 			baseline: a.observations(subject{kpi: collectors.FeedbackBaseline}),
 		},
-		handover:    a.observations(subject{kpi: collectors.HandoverBaseline}),
+		handover:    a.observations(subject{kpi: handoverBaseline}),
 		abandonment: a.observations(subject{kpi: collectors.AbandonmentBaseline}),
 		csat:        a.observations(subject{kpi: collectors.CSATBaseline}),
 	}

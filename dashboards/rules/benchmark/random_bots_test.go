@@ -65,7 +65,7 @@ func randomSources(random *rand.Rand, handoverShare, csat float64) []source {
 		s := &sources[i]
 		switch s.kpi() {
 		case nil:
-		case collectors.HandoverBaseline:
+		case handoverBaseline:
 			s.shares = rate(handoverShare)
 		case collectors.CSATBaseline:
 			shape := []scores{csat42, csat38Polarized}[random.IntN(2)]

@@ -29,7 +29,7 @@ var (
 	handovers = source{1, rate(0.11), 1, increments{
 		`bot_handover_chats_total`: {1, 0},
 		`bot_chats_started_total`:  {1, 1},
-	}, subjects{{kpi: collectors.HandoverBaseline}: {1, 0}}}
+	}, subjects{{kpi: handoverBaseline}: {1, 0}}}
 	closedChats = source{1, []float64{0.08, 0.11, 0.81}, 2, outcomes("bot_chats_outcome_total", ""),
 		subjects{{kpi: collectors.AbandonmentBaseline}: {1, 0, 0}}}
 	botMessages = source{3, rate(0.06), 1, increments{
@@ -210,4 +210,18 @@ func merge(parts ...increments) increments {
 		maps.Copy(series, part)
 	}
 	return series
+}
+
+var handoverBaseline = baselineNamed("handover")
+
+// baselineNamed finds a baseline by its name, so that this package still builds if its module is removed.
+func baselineNamed(name string) *collectors.Baseline {
+	for _, module := range collectors.Catalog() {
+		for _, b := range module.Baselines {
+			if b.Name == name {
+				return b
+			}
+		}
+	}
+	return nil
 }
