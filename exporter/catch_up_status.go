@@ -61,6 +61,12 @@ type Status struct {
 	shortfallLogged bool      // whether the engine has warned that the stream lacks messages that were scraped
 }
 
+// SavingSettings reports whether the engine has applied all messages, and will be live as soon as it has written
+// its changed settings to a checkpoint.
+func (s Status) SavingSettings() bool {
+	return s.Phase == PhaseCatchingUp && s.Remaining == 0 && !s.CheckpointFailed
+}
+
 // Ready reports whether the KPIs are complete and up to date. If they are not, it also returns the
 // reason.
 func (s Status) Ready() (bool, string) {

@@ -86,6 +86,7 @@ func waitForEngineAndFill(ctx context.Context, current func() exporter.Status, f
 	start := current()
 	for status := start; ; status = current() {
 		switch seq := status.Position.Seq; {
+		case status.SavingSettings():
 		case status.Reason != "":
 			return nil
 		case !status.CaughtUp:

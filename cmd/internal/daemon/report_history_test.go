@@ -150,12 +150,17 @@ func TestReportsWaitOnlyForKnownEvents(t *testing.T) {
 	live := func(seq, pending uint64) exporter.Status {
 		return exporter.Status{Position: stream.Position{Applied: stream.Applied{Seq: seq}}, Pending: pending, CaughtUp: true}
 	}
+	saving := exporter.Status{Phase: exporter.PhaseCatchingUp, Reason: "the settings have changed"}
+	unsaved := saving
+	unsaved.CheckpointFailed = true
 	for name, c := range map[string]struct {
 		statuses []exporter.Status // the wait must end at the last status
 		progress []string
 	}{
 		"idle":           {[]exporter.Status{live(10, 0)}, nil},
 		"failed":         {[]exporter.Status{{Reason: "no server"}}, nil},
+		"new settings":   {[]exporter.Status{saving, saving, live(10, 0)}, nil},
+		"full disk":      {[]exporter.Status{saving, unsaved}, nil},
 		"catching up":    {[]exporter.Status{behind(10, 7), behind(13, 5), behind(2, 9), live(18, 0)}, []string{"0/7", "3/8", "0/9"}},
 		"steady backlog": {[]exporter.Status{live(10, 5), live(14, 1), live(15, 9)}, nil},
 		"backlog gone":   {[]exporter.Status{live(10, 5), live(12, 0)}, nil},
