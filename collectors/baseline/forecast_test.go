@@ -79,6 +79,22 @@ func TestOfficeHoursAreLearnedInAnyTimeZoneAndWithAnyWeekend(t *testing.T) {
 	}
 }
 
+func TestToleranceCoversAWeekendThatIsTooMildToLearn(t *testing.T) {
+	rate := func(hour int) float64 {
+		switch {
+		case hour/24%7 >= 5:
+			return 0.09
+		case hour%24 >= 9 && hour%24 < 17:
+			return 0.134
+		}
+		return 0.067
+	}
+	const sundayNight = 34*24 + 3
+	got := usualAfter(sundayNight, rate)
+	assert.Less(t, got.Expected, 0.08)
+	assert.Greater(t, got.Expected+got.Tolerance, 1.2*rate(sundayNight), "a slightly bad Sunday")
+}
+
 func TestToleranceGrowsWithTheSwingButNeverCoversATotalFailure(t *testing.T) {
 	swinging := func(swing float64) Totals {
 		return usualAfter(30*24, func(hour int) float64 {
