@@ -218,7 +218,10 @@ func shouldInhibit(source, target map[string]string) bool {
 		return target["module"] != "exporter"
 	case slices.Contains(botWide[target["outcome"]], name):
 		return true
-	case causes[target["alertname"]] == name, name == "BotModelErrorsHigh" && slices.Contains(llmOutageEffects, target["alertname"]):
+	case name == "BotModelErrorsHigh" && slices.Contains(llmOutageEffects, target["alertname"]):
+		mayBeUnrelated := source["baseline"] == fixed && target["baseline"] == learned
+		return target["severity"] != critical && !mayBeUnrelated
+	case causes[target["alertname"]] == name:
 		return target["severity"] != critical
 	case name != target["alertname"], source["outcome"] != target["outcome"], source["instance"] != target["instance"]:
 		return false

@@ -90,10 +90,17 @@ inhibit_rules:
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
     equal: [job]
   # An LLM outage makes most KPIs of the bot worse, also on channels that have too few calls to show the outage itself.
+  - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"', 'baseline!="fixed"']
+    target_matchers:
+      - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
+      - 'severity!="critical"'
+    equal: [job, bot]
+  # An error rate above the fixed threshold may be usual for the bot, so it does not suppress a KPI that is worse than usual.
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"']
     target_matchers:
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
       - 'severity!="critical"'
+      - 'baseline!="learned"'
     equal: [job, bot]
   # If the whole bot has a problem, so does every segment. The alert on the bot suppresses the segments' alerts on the same rate.
   - source_matchers: ['alertname="BotHandoverRateHigh"']
