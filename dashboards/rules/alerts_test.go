@@ -115,7 +115,7 @@ var firingCases = []firingCase{
 	{"BotSilent warning", "30m", userMessages + `0+0.25x480; bot_chats_started_total 0+0.1x480; bot_response_seconds_count{sender="bot"} 0+0.25x240 60x240`, []string{"130h"}, []string{"145h"}}, // 5 chats a day
 	{"BotAnswersSlow", "1m", `bot_response_seconds_bucket{sender="bot",le="10"} 0+4x120 480x180; bot_response_seconds_bucket{sender="bot",le="30"} 0+4x300; bot_response_seconds_bucket{sender="bot",le="+Inf"} 0+4x300; ` +
 		`bot_response_seconds_count{sender="bot"} 0+4x300; bot_response_seconds_bucket{sender="operator",le="+Inf"} 0+90x300`, []string{"2h", "134m"}, []string{"140m"}},
-	{"BotHandoverFell learned", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2190m"}},
+	{"BotHandoverFell learned", "10m", `bot_chats_started_total 0+20x400; bot_handover_chats_total 0+2.4x200 480x200`, []string{"33h"}, []string{"2120m"}},
 	// The next four test cases are, in order: (1) a busy bot whose traffic stops on its second day,
 	// (2) the same with less traffic, (3) a bot that is only quiet at night and on its first
 	// weekend, and (4) a bot whose traffic stops after a week.

@@ -115,9 +115,9 @@ func (c comparison) increase(counter *metric.Def, w usualWindow) promql.Expr {
 	return e
 }
 
-// oldEnough has a result for the counters that existed severalDays ago.
-func (c comparison) oldEnough() promql.Expr {
-	return c.scope.Of(collectors.BaselineObservations).Is(collectors.BaselineKPI, c.baseline.Name).Ago(severalDays.window()).Each()
+// olderThan has a result for the counters that existed the given time ago.
+func (c comparison) olderThan(age Duration) promql.Expr {
+	return c.scope.Of(collectors.BaselineObservations).Is(collectors.BaselineKPI, c.baseline.Name).Ago(age.window()).Each()
 }
 
 // inlined returns the sums in one window, for queries that cannot read recorded series.

@@ -15,8 +15,6 @@ import (
 	"github.com/prometheus/prometheus/promql"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
-
-	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // condition is an independent Go implementation of an alert's condition. If an alert has several
@@ -293,10 +291,8 @@ func (l *condition) compare(t *testing.T, expr string, sides map[bool]int, rng *
 func TestEveryAlertMatchesItsReferenceCondition(t *testing.T) {
 	alerts, err := documentedRules(Defaults())
 	require.NoError(t, err)
+	conditions := slices.Concat(baselineConditions(), conditions)
 	for _, a := range alerts {
-		if a.Labels["baseline"] != "" || slices.ContainsFunc(a.Expr.Defs(), collectors.IsBaseline) {
-			continue // it depends on its own state and on learned values, so worse_than_usual_test.go and the benchmark test it
-		}
 		r := a.prometheusRule(Defaults())
 		r.Expr = a.expr
 		if s, ok := a.Settings.(adaptiveSettings); ok {

@@ -10,6 +10,7 @@ import (
 const (
 	percentFormat = `printf "%.2g" | humanizePercentage`
 	countFormat   = `printf "%.0f"`
+	countWithVerb = `printf "%.0f are" | reReplaceAll "^1 are" "1 is"`
 	ratingFormat  = `printf "%.2f"`
 )
 
@@ -38,8 +39,8 @@ func (f facts) templates(c comparison, unusual func(comparison) promql.Expr) (su
 	arguments := labelArguments(c.subject()) + " $window"
 	s := c.recorded()
 	sample := "{{ . | first | value | " + countFormat + " }} " + f.sample
-	text := fmt.Sprintf("%s of %s in the last {{ $window }}, where %s are usual",
-		queriedValue(s.observed, arguments, countFormat), sample, queriedValue(s.expected, arguments, countFormat))
+	text := fmt.Sprintf("%s of %s in the last {{ $window }}, where %s usual",
+		queriedValue(s.observed, arguments, countFormat), sample, queriedValue(s.expected, arguments, countWithVerb))
 	if c.isRating() {
 		text = fmt.Sprintf("%s averaged %s in the last {{ $window }}, where %s is usual", sample,
 			queriedValue(s.observed.Div(s.observations), arguments, ratingFormat),

@@ -7,10 +7,19 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// fallWindows leaves out the shortest windows, because the hours without handovers shift when the clocks change.
-var fallWindows = windowsFrom(3 * hour)
+// When the clocks change, a help desk opens or closes an hour off its usual time. That keeps a window far below usual
+// for up to 90 minutes, so a fall must last longer, unless the usual number of handovers has been steady.
+const (
+	lastingFall  = 100 * minute
+	steadyFactor = 5 // the largest ratio between the usual numbers in two short periods that still counts as steady
+)
 
-var lowSeries = baselineSeries("window:bot_baseline:far_below_usual")
+var (
+	fallWindows = windowsFrom(hour)
+
+	lowSeries        = baselineSeries("window:bot_baseline:far_below_usual")
+	suddenFallSeries = baselineSeries("kpi:bot_baseline:sudden_fall")
+)
 
 // fallAlert builds BotHandoverFell, which fires if far fewer users than expected ask for a human agent.
 type fallAlert struct {
@@ -23,38 +32,68 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 		f.belowEarlierDays(sel, s)
 		return
 	}
-	const minExpected = 10 // with fewer expected handovers in a week, the fall has become usual
 	c := comparison{sel, f.baseline}
-	all := c.forAllBots()
-	total := all.recorded()
-	recovered := total.observed.Compare(">", total.expected.Div(promql.Number(2)).Add(promql.Number(spareFailures)))
-	low := func(c comparison) promql.Expr { return c.series(lowSeries, windowsFrom(hour)...).Each() }
-	// A single hour counts only if the fall outlasts a shift of the clocks.
-	lastHour := c.series(lowSeries, hour)
-	starts := c.series(lowSeries, fallWindows...).Each().Or(lastHour.Each().And(lastHour.Ago("30m").Each()))
-
+	low := c.series(lowSeries, fallWindows...)
+	lasting := low.Each().And(low.Ago(lastingFall.window()).Each())
+	starts := c.series(suddenFallSeries).Each().Or(lasting)
 	a := Alert{
-		Module: moduleOf(sel.ratio(f.rate, hour, 0)), Stateful: c.untilRecovered(starts),
-		Summary:   botChannelPrefix + `only {{ $value | printf "%.0f" }} recent chats had a handover, far fewer than usual.`,
-		Meaning:   "Users ask for a human agent far less often than usual. The handover feature may be broken.",
-		Threshold: "the chat handover rate is clearly below {factor:percent} of its usual value, and then until it is above half of that value",
+		Module: moduleOf(sel.ratio(f.rate, hour, 0)),
+		Expr:   c.fallWithoutState(s), Stateful: c.untilRecovered(starts), records: c.forAllBots().recordFall(s),
+		Summary: botChannelPrefix + `only {{ $value | printf "%.0f" }} recent chats had a handover, far fewer than usual.`,
+		Meaning: "Users ask for a human agent far less often than usual. The handover feature may be broken.",
+		Threshold: "the chat handover rate is clearly below {factor:percent} of its usual value for longer than a change of the clocks " +
+			"can explain, and then until it is above half of that value",
 	}
-	var inlined []promql.Expr
-	for _, w := range fallWindows {
-		inlined = append(inlined, farBelow(c.inlined(windowOf(w)), s.Factor))
-	}
-	a.Expr = promql.Union(inlined...)
-	a.records = append(all.recordSums(),
-		all.record(lowSeries, farBelow(total, s.Factor), fmt.Sprintf(
-			"The windows that have less than %s of the usual handovers, minus %d for chance.\n"+
-				"That share is lower for a bot whose rate varies much from day to day.",
-			formatPercent(s.Factor), spareFailures)),
-		all.recordFired(sel.spec.key),
-		all.recordOngoing(total.expected.Where(">", minExpected), recovered,
-			"1 while the alert has to continue, and 0 if hardly any handovers are expected or after a recovery.\n"+
-				"A recovery is a window since the alert began that has clearly more than half of the usual handovers."))
-	a.facts, a.linkStart = facts{botChannelPrefix, "chats had a handover"}.templates(c, low)
+	a.facts, a.linkStart = facts{botChannelPrefix, "chats had a handover"}.templates(c, comparison.lowWindows)
 	c.addLearned(a)
+}
+
+// lowWindows returns the windows that are far below usual. The window of a sudden fall has no recorded sums, so the
+// last hour stands in for it.
+func (c comparison) lowWindows() promql.Expr {
+	lastHour := c.recorded(hour).observed.AndAny(c.series(suddenFallSeries).Each())
+	return c.series(lowSeries, fallWindows...).Each().Or(lastHour)
+}
+
+// recordFall returns the recording rules that say when a rate has fallen, and when it has recovered.
+func (c comparison) recordFall(s ShareDrop) []rule {
+	const minExpected = 10 // with fewer expected handovers in a week, the fall has become usual
+	total := c.recorded()
+	low := c.record(lowSeries, farBelow(total, s.Factor), fmt.Sprintf(
+		"The windows that have less than %s of the usual handovers, minus %d for chance.\n"+
+			"That share is lower for a bot whose rate varies much from day to day.", formatPercent(s.Factor), spareFailures))
+
+	sudden := c.record(suddenFallSeries, c.suddenFall(s), fmt.Sprintf(
+		"The same test for the last %s, if handovers are usually frequent throughout them.\n"+
+			"It counts as the next longer window.", s.Window.words()))
+	sudden.Labels[alertWindow.Name] = windowOf(s.Window).length.String()
+
+	recovered := total.observed.Compare(">", total.expected.Div(promql.Number(2)).Add(promql.Number(spareFailures)))
+	ongoing := c.recordOngoing(total.expected.Where(">", minExpected), recovered,
+		"1 while the alert has to continue, and 0 if hardly any handovers are expected or after a recovery.\n"+
+			"A recovery is a window since the alert began that has clearly more than half of the usual handovers.")
+	return append(c.recordSums(), low, sudden, c.recordFired(c.spec.key), ongoing)
+}
+
+// suddenFall returns the observed total in the alert's own window, if it is far below a large and steady usual value.
+func (c comparison) suddenFall(s ShareDrop) promql.Expr {
+	recent := c.inlined(usualWindow{length: s.Window, variance: 1, tolerance: 1})
+	usual := c.inlined(usualWindows[0]).expected
+	highest := usual.Over("max_over_time", s.Window.window(), "10m")
+	lowest := usual.Over("min_over_time", s.Window.window(), "10m")
+	steady := highest.Compare("<", promql.Number(steadyFactor).Mul(lowest))
+	return farBelow(recent, s.Factor).And(recent.expected.Where(">=", s.MinCount)).And(steady)
+}
+
+// fallWithoutState returns the observed total in the first window that shows a sudden or a lasting fall.
+func (c comparison) fallWithoutState(s ShareDrop) promql.Expr {
+	list := []promql.Expr{c.suddenFall(s)}
+	for _, w := range fallWindows {
+		low := farBelow(c.inlined(windowOf(w)), s.Factor)
+		earlier := low.OverAgo("last_over_time", "10m", "10m", lastingFall.window())
+		list = append(list, low.And(earlier))
+	}
+	return promql.Union(list...)
 }
 
 // farBelow returns the observed totals that are below a share of their usual value, and below half of an ordinary

@@ -90,7 +90,9 @@ func (r thresholdRule) share(share float64) promql.Expr {
 func (r thresholdRule) exception(s sums) (e promql.Expr, text string) {
 	switch {
 	case r.skipsHighBots():
-		return r.usuallyNear(s), ", unless the bot reaches " + formatPercent(nearThreshold*r.rate.Above) + " on ordinary days"
+		// In a bot's first week, the tolerance is wide whatever the rate is.
+		newAndLow := s.expected.Compare("<", r.share(0.5).Mul(s.observations)).Unless(r.olderThan(week), r.subject()...)
+		return r.usuallyNear(s).Unless(newAndLow), ", unless the bot reaches " + formatPercent(nearThreshold*r.rate.Above) + " on ordinary days"
 	case r.isDefault() && r.alert.oneUserCanRaise:
 		return s.observed.Compare("<", r.share(widespread).Mul(s.observations)), ", unless very few chats cause it"
 	}
@@ -170,6 +172,9 @@ func (r thresholdRule) recordAbove() rule {
 	exception, text := r.exception(r.recorded(r.rate.Windows...))
 	if text != "" {
 		above = above.Unless(exception, r.subject()...)
+	}
+	if r.skipsHighBots() {
+		text += ".\nIn its first week, a bot needs a usual rate of at least half the threshold for that exception"
 	}
 	return r.record(aboveThresholdSeries, above, fmt.Sprintf("The %s, if it is above %s in a window that has enough %s%s.\n"+
 		"A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.",

@@ -57,10 +57,6 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 	a.Stateful = c.untilRecovered(starts)
 	a.Expr = c.worseWithoutState(threshold)
 
-	// The deviation already allows for chance, so the rule waits only if the user asked for it.
-	if sel.settings.common().For == sel.spec.defaults.common().For {
-		a.pending = new(minute)
-	}
 	a.Summary = u.facts.prefix + u.problem
 	a.facts, a.linkStart = u.facts.templates(c, comparison.unusualWindows)
 	a.Threshold = fmt.Sprintf("%s is worse than usual in any window, unless %s, and then until it has recovered", u.name, exceptions)
@@ -69,6 +65,10 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 
 // addLearned adds a rule that compares with a learned baseline.
 func (c comparison) addLearned(a Alert) {
+	// The condition already allows for chance, so the rule waits only if the user asked for it.
+	if c.settings.common().For == c.spec.defaults.common().For {
+		a.pending = new(minute)
+	}
 	a.Suffix = learned
 	a.Labels = map[string]string{alertBaseline.Name: learned}
 	a.group = c.baseline.Name
@@ -104,7 +104,7 @@ func (c comparison) worseWithoutState(threshold float64) promql.Expr {
 			worse = worse.And(c.deviation(c.inlined(usualWindows[i-1])).Where(">", calmDeviation))
 		}
 		if w.length >= severalDays {
-			worse = worse.And(c.oldEnough(), c.subject()...)
+			worse = worse.And(c.olderThan(severalDays), c.subject()...)
 		}
 		list = append(list, worse)
 	}

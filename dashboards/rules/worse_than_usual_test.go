@@ -195,3 +195,17 @@ func TestLLMErrorsExplainOnlyAChangeOfTheirOwnSize(t *testing.T) {
 		assert.Equal(t, c.fires, slices.ContainsFunc(alerts, func(a promtest.Alert) bool { return a.Name == handoverAlert }), c)
 	}
 }
+
+func TestDefaultThresholdAppliesToANewBotWhoseRateWasLow(t *testing.T) {
+	for _, age := range []int{6, 60} { // in hours
+		for usual, want := range map[int]string{12: "fixed warning", 35: ""} {
+			steps := 4 * age
+			bot := firingCase{interval: "15m", series: fmt.Sprintf("bot_chats_started_total 0+100x%d; bot_handover_chats_total 0+%dx%d %d+33x12",
+				steps+12, usual, steps-1, usual*steps)}
+			until := time.Duration(age+3) * time.Hour
+			h := bot.history(t).withBaselines(t, coarseStep, until)
+			alerts := h.evaluate(t, rulesNamed(t, handoverAlert, "{}"), 0, until, coarseStep)
+			assert.Equal(t, want, kindsOf(alerts), "%d%% for %d hours", usual, age)
+		}
+	}
+}

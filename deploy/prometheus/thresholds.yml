@@ -41,7 +41,7 @@ rules:
       points: 0.05 # Margin added to the threshold, from 0 to 1 (0.05 means 5 percentage points).
       min_count: 200 # Minimum sample size, both in the window and in the previous week.
     # Users ask for a human agent far less often than usual. The handover feature may be broken.
-    # Fires as warning if the chat handover rate is clearly below 33% of its usual value, and then until it is above half of that value.
+    # Fires as warning if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and then until it is above half of that value.
     # Fires as warning if you have changed a threshold or window, and the percentage of chats with a handover request in the last 2h is unusually low. It must be below 33% of the rate at the same time yesterday. If last week's data exists, the rate must also be below 33% of the rate at the same time last week. At least 20 chats must have had a handover request in the same period yesterday. Yesterday's rate must also predict at least 20 such chats today.
     BotHandoverFell:
       disabled: false # Set to true to turn the alert off.

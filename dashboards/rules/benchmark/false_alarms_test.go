@@ -42,7 +42,7 @@ func TestTypicalBotsRaiseAtMostOneFalseAlarmInThreeMonths(t *testing.T) {
 			b.shares = func(s source, minute int, deviation float64) []float64 {
 				return s.sharesWith(dailyFactor(deviation) * rateCurve(minute))
 			}
-			return healthyBot{b, slices.Concat(botSources, segments), fmt.Sprint(level, " chats a day")}
+			return healthyBot{b, slices.Concat(botSources, twentySegments()), fmt.Sprint(level, " chats a day")}
 		}
 		t.Run(fmt.Sprint(level), func(t *testing.T) {
 			countFalseAlarms(t, count, newHealthyBot, func(learned, other float64) {

@@ -96,6 +96,14 @@ var (
 	segments = []source{segment("1", 0.6), segment("2", 0.3), segment("3", 0.1)}
 )
 
+// twentySegments returns segments that share all of a bot's chats. Most of them are small.
+func twentySegments() (list []source) {
+	for rank := 1; rank <= 20; rank++ {
+		list = append(list, segment(fmt.Sprint(rank), 0.278/float64(rank)))
+	}
+	return list
+}
+
 // segment returns the closed chats of a segment that has the given share of a bot's chats.
 func segment(name string, share float64) source {
 	return source{share, []float64{0.07, 0.11, 0.82}, 2, outcomes("bot_segment_chats_total", fmt.Sprintf("segment=%q", name)), subjects{

@@ -158,12 +158,18 @@ groups:
                 / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
                 and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5)
                 and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50)
-                unless sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                unless (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
                 + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) / 2
                 >= 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
-                unless sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                unless (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                < 0.15 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
+                unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d))
+                unless (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
                 + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) / 2
                 >= 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
+                unless (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                < 0.15 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
+                unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -230,31 +236,74 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[2h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) - 3
+                and sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) >= 20
+                and max_over_time(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
+                < 5 * min_over_time(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3
+                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3)[10m:10m] offset 100m)
+                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
                 + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
                 * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3
+                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3)[10m:10m] offset 100m)
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
                 + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
                 * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3
+                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
+                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3)[10m:10m] offset 100m)
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
                 + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
                 * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3
+                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3)[10m:10m] offset 100m)
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
                 + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
                 * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3
+                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
+                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3)[10m:10m] offset 100m)
                 or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
                 < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
                 / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
                 + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
                 * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3
+                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
+                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
+                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
+                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
+                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3)[10m:10m] offset 100m)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -292,7 +341,7 @@ groups:
               type: threshold
         noDataState: OK
         execErrState: KeepLast
-        for: 15m
+        for: 1m
         keepFiringFor: 10m
         missing_series_evals_to_resolve: 10
         annotations:

@@ -189,8 +189,9 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
               and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1
               or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The chat handover rate, if it is above 30% in a window that has enough chats, unless the bot reaches 24% on ordinary days.
+        # In its first week, a bot needs a usual rate of at least half the threshold for that exception.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
@@ -210,9 +211,16 @@ spec:
               )
               and sum by (job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50
             )
-            unless on (job, bot, channel) window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
-            + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
-            >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
+            unless on (job, bot, channel) (
+              window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
+              + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
+              >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
+              unless (
+                window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
+                < 0.15 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
+                unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
+              )
+            )
           labels:
             kpi: handover
         # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -267,6 +275,25 @@ spec:
             * window:bot_baseline:expected{kpi="handover"} - 3
           labels:
             kpi: handover
+        # The same test for the last 2 hours, if handovers are usually frequent throughout them.
+        # It counts as the next longer window.
+        - record: kpi:bot_baseline:sudden_fall
+          expr: |-
+            sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_observed_total{kpi="handover"}[2h])))
+            < clamp_max(
+              sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[2h])))
+              / (
+                sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[2h])))
+                + sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h])))
+              ) / 2, 0.33
+            )
+            * sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))) - 3
+            and sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))) >= 20
+            and max_over_time(sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[20m])))[2h:10m])
+            < 5 * min_over_time(sum by (job, bot, channel) (avg without (instance, pod) (increase(bot_baseline_expected_total{kpi="handover"}[20m])))[2h:10m])
+          labels:
+            kpi: handover
+            window: 3h
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
@@ -298,19 +325,19 @@ spec:
           labels:
             alertname: BotHandoverFell
             kpi: handover
-        # Fires if the chat handover rate is clearly below 33% of its usual value, and then until it is above half of that value.
+        # Fires if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and then until it is above half of that value.
         - alert: BotHandoverFell
           expr: |-
             group by (job, bot, channel) (
               (
-                window:bot_baseline:far_below_usual{kpi="handover",window=~"3h|8h|1d|3d|7d"}
-                or window:bot_baseline:far_below_usual{kpi="handover",window="1h"}
-                and window:bot_baseline:far_below_usual{kpi="handover",window="1h"} offset 30m
+                kpi:bot_baseline:sudden_fall{kpi="handover"}
+                or window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+                and window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"} offset 100m
               )
               unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
             )
-          for: 15m
+          for: 1m
           keep_firing_for: 10m
           labels:
             baseline: learned
@@ -319,14 +346,18 @@ spec:
           annotations:
             dashboard_url: |-
               http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
+              and (window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+              or window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1h"}
+              and on () kpi:bot_baseline:sudden_fall{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}))
               or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
             summary: |-
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"})
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              and (window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+              or window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1h"}
+              and on () kpi:bot_baseline:sudden_fall{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}))
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-handover.alerts
       interval: 1m
       rules:
@@ -641,7 +672,7 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
               and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1
               or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The fallback rate, if it is above 20% in a window that has enough bot messages, unless very few chats cause it.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
@@ -874,7 +905,7 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
               and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1
               or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The abandonment rate, if it is above 30% in a window that has enough engaged chats.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
@@ -1112,7 +1143,7 @@ spec:
               Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
               and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1
               or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-feedback.alerts.negative_feedback
       interval: 1m
       rules:
@@ -1307,7 +1338,7 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
               and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1
               or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings, unless very few chats cause it.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
@@ -1914,7 +1945,7 @@ spec:
               Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
               and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1
               or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The LLM error rate, if it is above 10% in a window that has enough LLM calls.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
@@ -2175,7 +2206,7 @@ spec:
               Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
               and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1
               or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} are usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The tool error rate, if it is above 20% in a window that has enough calls to the tool.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
