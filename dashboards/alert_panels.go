@@ -124,7 +124,7 @@ func (b *board) alertList() *panel {
 	byRule := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each()).Lowest(subject...).
 		JoinLabels(alertRule, alertName, alertBaseline, alertWindow)
 	windows := rules.IncidentWindows().Lowest(subject...).JoinLabels(alertRule, alertWindow)
-	since := byRule.MulCopying(alertRule, windows, subject...).OrIgnoring(alertRule, byRule).
+	since := byRule.MulCopying([]metric.Label{alertRule}, windows, subject...).OrIgnoring(alertRule, byRule).
 		Min(append(subject, severity, alertModule, alertRule, alertState)...)
 	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, everything).DefaultLabel(metric.Channel, everything),
 		unit("time:[since] MMM D, HH:mm"), cellWidth(160))

@@ -60,7 +60,7 @@ func (c *checker) backtest(ctx context.Context, cfg rules.Config, out io.Writer)
 		}
 	}
 	for _, row := range slices.Sorted(maps.Keys(histories)) {
-		incidents, err := c.incidents(ctx, cfg.Selector, histories[row])
+		incidents, err := c.incidents(ctx, cfg, histories[row])
 		errs = append(errs, err)
 		fmt.Fprintf(table, "%s\t%s\n", row, formatIncidents(incidents, c.now))
 	}

@@ -43,7 +43,7 @@ func (all alertHistories) add(a *rules.Alert, t *alertTimeline) {
 
 // incidents merges the periods that overlap. The backtest cannot evaluate the conditions that keep a lasting alert
 // firing, so it also merges the periods of such an alert that only a quiet time separates.
-func (c *checker) incidents(ctx context.Context, selector string, h *alertHistory) (list []firingPeriod, err error) {
+func (c *checker) incidents(ctx context.Context, cfg rules.Config, h *alertHistory) (list []firingPeriod, err error) {
 	slices.SortFunc(h.periods, func(a, b firingPeriod) int { return a.from.Compare(b.from) })
 	list = mergePeriods(h.periods, func(a, b firingPeriod) bool { return !b.from.After(a.until) })
 	if !h.lasting {
@@ -51,7 +51,7 @@ func (c *checker) incidents(ctx context.Context, selector string, h *alertHistor
 	}
 	list = mergePeriods(list, func(a, b firingPeriod) (quiet bool) {
 		if err == nil {
-			quiet, err = c.quietBetween(ctx, selector, h.labels, a, b)
+			quiet, err = c.quietBetween(ctx, cfg, h.labels, a, b)
 		}
 		return quiet
 	})
@@ -71,7 +71,7 @@ func mergePeriods(sorted []firingPeriod, together func(a, b firingPeriod) bool) 
 }
 
 // quietBetween reports whether a bot had no more traffic between two periods than in their adjacent hours.
-func (c *checker) quietBetween(ctx context.Context, selector string, subject model.Metric, a, b firingPeriod) (bool, error) {
+func (c *checker) quietBetween(ctx context.Context, cfg rules.Config, subject model.Metric, a, b firingPeriod) (bool, error) {
 	const adjacent, longestGap = 6 * time.Hour, 7 * 24 * time.Hour
 	gap := b.from.Sub(a.until)
 	if gap <= maxScrapeGap {
@@ -82,8 +82,8 @@ func (c *checker) quietBetween(ctx context.Context, selector string, subject mod
 	}
 	before := min(adjacent, a.until.Sub(a.from))
 	after := min(adjacent, b.until.Sub(b.from))
-	scope := ruleScope(selector)
-	for _, l := range []metric.Label{promql.Job, metric.Bot, metric.Channel} {
+	scope := ruleScope(cfg.Selector)
+	for _, l := range append(cfg.InstallationLabels(), metric.Bot, metric.Channel) {
 		scope.BotChannel = append(scope.BotChannel, fmt.Sprintf("%s=%q", l.Name, subject[model.LabelName(l.Name)]))
 	}
 	// Some bots report only their calls, so the first kind of traffic that the bot had decides.

@@ -210,7 +210,7 @@ func TestDashboardAndReportRankSegmentsAlike(t *testing.T) {
 	date := scenarioEnd.Format(time.DateOnly)
 	period, err := report.ParsePeriod(date, date, scenarioEnd.Add(oneWeek), time.UTC)
 	require.NoError(t, err)
-	r, err := report.Make(t.Context(), &report.Prometheus{API: api, Writer: promql.Rules(), Merged: promql.Rules()}, report.Options{Period: period})
+	r, err := report.Make(t.Context(), &report.Prometheus{API: api, Writer: promql.Rules()}, report.Options{Period: period})
 	require.NoError(t, err)
 	var reported []string
 	for _, row := range r.Tables[slices.IndexFunc(r.Tables, func(t report.Table) bool { return t.WorstFirst })].Rows {

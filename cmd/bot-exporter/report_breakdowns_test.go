@@ -69,7 +69,7 @@ func TestReportHasTheSameBreakdownsFromPrometheusAsFromEvents(t *testing.T) {
 
 	api, err := httpclient.Prometheus(server.URL(), "")
 	require.NoError(t, err)
-	source := &report.Prometheus{API: api, Writer: promql.Rules(), Merged: promql.Rules()}
+	source := &report.Prometheus{API: api, Writer: promql.Rules()}
 	for _, from := range []string{"2026-03-11", "0001-01-01"} {
 		period, err := report.ParsePeriod(from, "2026-03-11", day.AddDate(0, 1, 0), time.UTC)
 		require.NoError(t, err)

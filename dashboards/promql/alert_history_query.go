@@ -1,7 +1,11 @@
 package promql
 
 import (
+	"regexp"
+	"strings"
 	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
@@ -25,14 +29,49 @@ var (
 // alert fired" from "no rules are loaded".
 func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 	const step Window = "5m" // an alert that resolves and fires again within one step is counted once
-	s = Scope{Target: s.Target}
-	firing := s.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+")
+	s = Scope{Target: s.Target, Installation: DefaultInstallation}
+	ofRules := Scope{Target: ifLabelExists(s.Target), Installation: DefaultInstallation}
+	own := func(series Selector) Expr {
+		if len(s.Target) == 0 {
+			return series.Each()
+		}
+		// The alerts of older rules have only the label job.
+		return series.Each().Unless(s.unselected(DefaultInstallation...), DefaultInstallation...).Unless(s.unselected(Job), Job)
+	}
+	firing := ofRules.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+")
 	weight := Number(300)
-	fired := firing.Now().Max(alertName, metric.Bot)
+	fired := own(firing).Max(alertName, metric.Bot)
 	if countStarts {
-		fired = fired.Unless(firing.Ago(step).Now().Max(alertName, metric.Bot))
+		fired = fired.Unless(own(firing.Ago(step)).Max(alertName, metric.Bot))
 		weight = Number(1)
 	}
-	rules := Number(0).Mul(s.Of(rulesEvaluated).EachOver("last_over_time", For(length)).Aggregate("count"))
+	rules := Number(0).Mul(ofRules.Of(rulesEvaluated).EachOver("last_over_time", For(length)).Aggregate("count"))
 	return weight.Mul(fired.Over("count_over_time", For(length), step)).Or(rules).PromQL()
+}
+
+// ifLabelExists returns matchers that also accept the series without their label, because rules drop most target labels.
+func ifLabelExists(target []string) (list []string) {
+	matchers, err := ParseMatchers(strings.Join(target, ","))
+	if err != nil {
+		return target // the server may accept a dialect, such as MetricsQL
+	}
+	for _, m := range matchers {
+		switch {
+		case m.Matches(""):
+			list = append(list, m.String())
+		case m.Type == labels.MatchEqual:
+			list = append(list, labelSyntax(m.Name)+"=~"+quote(regexp.QuoteMeta(m.Value)+"|"))
+		case m.Type == labels.MatchRegexp:
+			list = append(list, labelSyntax(m.Name)+"=~"+quote(m.Value+"|"))
+		}
+	}
+	return list
+}
+
+// unselected returns the groups of exporters of which the scope selects none. It looks back a day, as BotExporterDown does.
+func (s Scope) unselected(by ...metric.Label) Expr {
+	groups := func(s Scope) Expr {
+		return s.Of(self.Ready).Each().Aggregate("group", by...).Over("last_over_time", "1d", "5m")
+	}
+	return groups(Scope{Installation: s.Installation}).Unless(groups(s))
 }

@@ -97,6 +97,11 @@ func (e Expr) Aggregate(op string, by ...metric.Label) Expr {
 	return e
 }
 
+// MostEqual returns the largest number of series in each group that have the same value.
+func (e Expr) MostEqual(by ...metric.Label) Expr {
+	return e.wrap("count_values by ("+strings.Join(labelNames(by), ", ")+`) ("value", `, ")").Max(by...)
+}
+
 // Top keeps the n series with the largest values.
 func (e Expr) Top(n int) Expr { return e.wrap(fmt.Sprintf("topk(%d, ", n), ")") }
 
@@ -175,7 +180,11 @@ func (e Expr) WithLabel(l metric.Label, value string) Expr {
 
 // JoinLabels sets a label to the values of others, separated by spaces.
 func (e Expr) JoinLabels(to metric.Label, from ...metric.Label) Expr {
-	e = e.wrap("label_join(", fmt.Sprintf(`, %s, " ", "%s")`, quote(to.Name), strings.Join(labelNames(from), `", "`)))
+	sources := ""
+	for _, l := range from {
+		sources += ", " + quote(l.Name)
+	}
+	e = e.wrap("label_join(", fmt.Sprintf(`, %s, " "%s)`, quote(to.Name), sources))
 	e.labels = slices.Sorted(slices.Values(append(slices.Clone(e.labels), to.Name)))
 	return e
 }

@@ -25,7 +25,7 @@ func TestOperatorsGiveTheirTextAndLabels(t *testing.T) {
 		{a.Quantile(0.5), "histogram_quantile(0.5, a)", "bot"},
 		{a.AddIgnoring(LE, b.Mul(b)), "a + ignoring (le) group_left () b * b", "bot le"},
 		{a.MulIgnoring(LE, b.Mul(b)), "a * ignoring (le) group_left () (b * b)", "bot le"},
-		{a.MulCopying(LE, a, metric.Bot), "a * on (bot) group_left (le) a", "bot le"},
+		{a.MulCopying([]metric.Label{LE}, a, metric.Bot), "a * on (bot) group_left (le) a", "bot le"},
 		{a.DivIgnoring(LE, b.Mul(b)), "a / ignoring (le) group_left () (b * b)", "bot le"},
 		{a.Sub(a).Sub(a.Add(a)), "a - a - (a + a)", "bot le"},
 		{a.Mul(a).Squared(), "(a * a) ^ 2", "bot le"},

@@ -176,12 +176,5 @@ func (s Scope) KPIsExposed(before time.Duration) (string, error) {
 	return s.Of(self.FirstEvent).EachOver("last_over_time", For(before)).Min().PromQL()
 }
 
-// Replicated returns a query that detects replicas: it has a result if several exporters read the
-// same stream or partition at some time in the last day. They must have run at the same time for
-// ten minutes, because an exporter that changed its address briefly appears twice. Backfilled data
-// and exporters that are now down count too.
-func (s Scope) Replicated() (string, error) {
-	exporters := s.Of(self.FirstEvent).Each().Without("count", Instance, metric.Label{Name: "pod"}).Over("min_over_time", For(10*time.Minute),
-		For(time.Minute))
-	return exporters.Over("max_over_time", For(24*time.Hour), For(time.Minute)).Where(">", 1).PromQL()
-}
+// Targets returns a query for the time of the first event of each target that exposes KPIs.
+func (s Scope) Targets() (string, error) { return s.Of(self.FirstEvent).Each().PromQL() }

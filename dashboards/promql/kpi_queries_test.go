@@ -44,7 +44,7 @@ func TestKPIQueriesMatchGoldenFile(t *testing.T) {
 	write(replicas.Alerts(2*time.Hour, true))
 	fmt.Fprintln(&out, "Exporters")
 	write(report.KPIsExposed(1500 * time.Millisecond))
-	write(report.Replicated())
+	write(report.Targets())
 	fmt.Fprintln(&out, "Selectors")
 	write(report.Of(collectors.UsersActive).Ago("1d").LastAcrossInstances(metric.Bot).PromQL())
 	write(report.Of(collectors.ChatsStarted).ChangeInStep().PromQL())

@@ -1,6 +1,7 @@
 package promql
 
 import (
+	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -22,11 +23,14 @@ func (e Expr) CompareOn(op string, o Expr, on ...metric.Label) Expr {
 // DivIgnoring returns e / o, and matches series like [Expr.AddIgnoring].
 func (e Expr) DivIgnoring(l metric.Label, o Expr) Expr { return e.ignoring("/", l, o, precMul) }
 
-// MulCopying returns e * o for the series that match on the given labels. Both sides have the label l, and the
-// result takes its value from o.
-func (e Expr) MulCopying(l metric.Label, o Expr, on ...metric.Label) Expr {
+// MulCopying returns e * o for the series that match on the given labels. The result takes the copied labels from o.
+func (e Expr) MulCopying(copied []metric.Label, o Expr, on ...metric.Label) Expr {
 	names := labelNames(on)
-	return e.match("* on ("+strings.Join(names, ", ")+") group_left ("+l.Name+")", o, precMul, names)
+	e = e.match("* on ("+strings.Join(names, ", ")+") group_left ("+strings.Join(labelNames(copied), ", ")+")", o, precMul, names)
+	e.labels = slices.Concat(e.labels, labelNames(copied))
+	slices.Sort(e.labels)
+	e.labels = slices.Compact(e.labels)
+	return e
 }
 
 func (e Expr) ignoring(op string, l metric.Label, o Expr, prec precedence) Expr {

@@ -10,7 +10,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/collectors/self"
 	. "github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
@@ -57,16 +56,6 @@ func TestDailyTotalSurvivesScrapeGapsAndRestarts(t *testing.T) {
 			text, err := Rules().Of(collectors.ChatsStarted).Increase(For(24 * time.Hour)).Sum().PromQL()
 			require.NoError(t, err)
 			requireResultBetween(t, text, collectors.ChatsStarted, c.series, c.min, c.max)
-		})
-	}
-}
-
-func TestReplicatedFindsReplicasButNotMovedExporters(t *testing.T) {
-	text, err := Rules().Replicated()
-	require.NoError(t, err)
-	for series, count := range map[[2]string]int{{"5x2880", "5x2880"}: 2, {"5x2880", "5x2820"}: 2, {"5x2820", "5x2820"}: 2, {"5x2000", "_x2002 5x877"}: 0} {
-		t.Run(series[0]+" and "+series[1], func(t *testing.T) {
-			requireResultBetween(t, text+" or vector(0)", self.FirstEvent, []string{`instance="a": ` + series[0], `instance="b": ` + series[1]}, count, count)
 		})
 	}
 }

@@ -23,7 +23,11 @@ var (
 	Job       = metric.Label{Name: "job"}
 	Instance  = metric.Label{Name: "instance"}
 	Partition = metric.Label{Name: "partition"}
+	Pod       = metric.Label{Name: "pod"}
 )
+
+// DefaultInstallation lists the target labels that identify an installation, unless the user has chosen others.
+var DefaultInstallation = []metric.Label{{Name: "cluster"}, {Name: "namespace"}, Job}
 
 // Scope holds the matchers and options that apply to all queries built from it.
 type Scope struct {
@@ -34,6 +38,8 @@ type Scope struct {
 	Anchored   bool           // use anchored range selectors, which give whole numbers but need a Prometheus feature flag
 	MinCount   float64        // minimum denominator; a KPI ratio with a smaller one has no result
 	UserWindow string         // rolling window for unique users
+	// Installation lists the target labels that identify an installation, so that queries can group by them.
+	Installation []metric.Label
 	// HideUnknown omits the KPI values that would mislead a reader. These are the values of bots that
 	// do not report an optional KPI, and of earlier periods that the data covers only in part.
 	HideUnknown bool
@@ -41,6 +47,8 @@ type Scope struct {
 	// find unique users even if an exporter was down at the end of the period. They also count
 	// ratings from releases that lacked the current rating gauges.
 	Historical bool
+
+	copies Copies // see [Scope.Merging]
 }
 
 // Dashboard returns the scope for panels. It applies the given matchers, followed by the
@@ -251,7 +259,7 @@ func (s Selector) LastAcrossInstances(by ...metric.Label) Expr {
 	s.offset = ""
 	e := s.Now()
 	if len(s.scope.Replicas) == 0 {
-		e = e.Without("sum", Instance, metric.Label{Name: "pod"})
+		e = e.Without("sum", Instance, Pod)
 	}
 	return e.wrap("last_over_time(", "[6h:1m]"+offset+")").Sum(by...)
 }
@@ -275,6 +283,9 @@ func (s Selector) MeanIncrease(w Window) Expr {
 func (s Selector) Delta(w Window) Expr { return s.over("delta", w) }
 
 func (s Selector) over(function string, w Window) Expr {
+	if len(s.scope.copies.Cuts) > 0 {
+		return s.mergeReplicas(s.overParts(function).text)
+	}
 	anchored := ""
 	if s.scope.Anchored && !strings.Contains(string(w), ":") {
 		anchored = " anchored"
@@ -289,6 +300,7 @@ func (s Selector) mergeReplicas(text string) Expr {
 	if e.err != nil || len(s.scope.Replicas) == 0 {
 		return e
 	}
+	e = s.scope.copies.withStream(e)
 	e = e.wrap(cmp.Or(s.merge, "max")+" without ("+strings.Join(s.scope.Replicas, ", ")+") (", ")")
 	// Remove the replica labels from the list of result labels that later operations are checked
 	// against. If a user wrongly listed a label such as job or bot as a replica label, keep it in
@@ -316,6 +328,7 @@ func (s Selector) toExpr(text string) Expr {
 		return fail("%s: cannot query a histogram directly; use Sum, Count or Buckets", s.def.Name)
 	}
 	names := append(s.def.LabelNames(), Job.Name, Instance.Name, Partition.Name)
+	names = append(names, labelNames(s.scope.Installation)...)
 	if s.suffix == "_bucket" {
 		names = append(names, LE.Name)
 	}

@@ -58,8 +58,8 @@ func (a *Alert) Range() Duration { return rangeFor(a.period) }
 
 func rangeFor(period Duration) Duration { return max(IncidentRange, 2*period) }
 
-// Grouping labels for alerts and recording rules. KPIs are grouped by job, bot and channel, and
-// other metrics by job only.
+// The labels of the released recorded series, and of the dashboard variables that links set. Alerts have
+// further labels; see [builder.perInstallation].
 var (
 	perJob = []metric.Label{promql.Job}
 	perBot = []metric.Label{promql.Job, metric.Bot, metric.Channel}
@@ -128,6 +128,9 @@ func (sel selection) addAlert(a Alert) {
 	for _, text := range []*string{&a.Summary, &a.Description, &a.Threshold} {
 		// Round percentages to two digits, because small samples do not support more.
 		*text = strings.ReplaceAll(expandSettings(*text, a.Settings), "$value | humanizePercentage", "$value | "+percentFormat)
+	}
+	for _, template := range []*string{&a.facts, &a.Cause, &a.linkStart} {
+		*template = sel.withBotVariable(*template)
 	}
 	var err error
 	if a.expr, err = a.Expr.PromQL(); err != nil {

@@ -19,9 +19,9 @@ var (
 	}}
 )
 
-// ruleOutput selects a series that rules write. Such a series has no target labels except job, and no replicas.
+// ruleOutput selects a series that rules write. Such a series has only the target labels of its installation.
 func (sel selection) ruleOutput(d *metric.Def) promql.Selector {
-	return promql.Scope{BotChannel: sel.scope.BotChannel}.Of(d)
+	return promql.Scope{BotChannel: sel.scope.BotChannel, Installation: sel.scope.Installation}.Of(d)
 }
 
 // firing selects the firing alerts with the given names.

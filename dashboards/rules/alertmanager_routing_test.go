@@ -152,7 +152,7 @@ func routingConfigs() map[string]Config {
 // and the other KPI alerts go to the bot's team. Critical alerts also go to the pager.
 func TestAlertmanagerRoutesAlerts(t *testing.T) {
 	root := shippedAlertmanagerConfig(t).Route
-	require.Equal(t, []string{"alertname", "job", "bot"}, root.GroupBy)
+	require.Equal(t, []string{"alertname", "cluster", "namespace", "job", "bot"}, root.GroupBy)
 	require.Positive(t, root.Wait)
 	require.Less(t, root.Wait, root.Interval)
 	require.Less(t, root.Interval, root.Repeat)
@@ -223,7 +223,9 @@ func shouldInhibit(source, target map[string]string) bool {
 		return target["severity"] != critical && !mayBeUnrelated
 	case causes[target["alertname"]] == name:
 		return target["severity"] != critical
-	case name != target["alertname"], source["outcome"] != target["outcome"], source["instance"] != target["instance"]:
+	case source["state"] == "no_classic_histograms", name != target["alertname"]:
+		return false
+	case source["outcome"] != target["outcome"], source["instance"] != target["instance"]:
 		return false
 	case source["severity"] != target["severity"]:
 		return source["severity"] != info
@@ -258,7 +260,7 @@ func TestAlertmanagerInhibitsRedundantAlerts(t *testing.T) {
 							other := maps.Clone(target)
 							other[label] = "another"
 							wholeBot := source["alertname"] == "BotModelErrorsHigh" && target["alertname"] != source["alertname"]
-							ignored := wholeJob && label != "job" || wholeBot && label == "channel"
+							ignored := wholeJob && !slices.Contains(cfg.Installation, label) || wholeBot && label == "channel"
 							require.Equal(t, want && ignored, config.inhibits(source, other), "%s inhibits %s", source, other)
 						}
 					}

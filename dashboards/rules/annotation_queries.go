@@ -24,22 +24,22 @@ func (c cause) annotation(s promql.Scope, w Duration) string {
 	if c.text == "" {
 		return ""
 	}
-	s = printfScope(s, metric.Bot, metric.Channel)
+	s = printfScope(s)
 	now := s.Count(c.count, w.window(), "", c.label)
 	more := now.Sub(s.Count(c.count, w.window(), day.window(), c.label).Or(promql.Number(0).Mul(now))).Where(">", 0).Top(1)
-	return withQuery(more, " $labels.bot $labels.channel") + labelSentence(c.label, c.text) + "{{ end }}"
+	return withQuery(more, labelArguments()) + labelSentence(c.label, c.text) + "{{ end }}"
 }
 
 // printfScope returns a scope for a query that an annotation template uses as a backquoted printf
-// format. The format's arguments are the values of the given labels.
+// format. The format's arguments are [botVariable] and the values of the given labels.
 func printfScope(s promql.Scope, args ...metric.Label) promql.Scope {
 	s.Target = slices.Clone(s.Target)
-	s.BotChannel = nil
+	s.BotChannel = []string{"%[1]s"}
 	for i, matchers := range s.Target {
 		s.Target[i] = strings.NewReplacer("%", "%%", "`", `\x60`).Replace(matchers)
 	}
 	for i, l := range args {
-		s.BotChannel = append(s.BotChannel, fmt.Sprintf("%s=%%[%d]q", l.Name, i+1))
+		s.BotChannel = append(s.BotChannel, fmt.Sprintf("%s=%%[%d]q", l.Name, i+2))
 	}
 	return s
 }
@@ -50,9 +50,25 @@ func withQuery(e promql.Expr, arguments string) string {
 	return "{{ with query (printf `" + mustPromQL(e) + "`" + arguments + ") }}"
 }
 
-// labelArguments returns the template arguments for the values of an alert's labels.
-func labelArguments(labels []metric.Label) string {
-	text := ""
+// botVariable is a template variable with the matchers for an alert's installation, bot and channel.
+const botVariable = "$bot"
+
+// withBotVariable declares [botVariable] at the start of a template that uses it.
+func (b *builder) withBotVariable(template string) string {
+	if !strings.Contains(template, botVariable) {
+		return template
+	}
+	var matchers, values []string
+	for _, l := range b.perBot() {
+		matchers = append(matchers, l.Name+"=%q")
+		values = append(values, "$labels."+l.Name)
+	}
+	return fmt.Sprintf("{{ %s := printf `%s` %s }}%s", botVariable, strings.Join(matchers, ","), strings.Join(values, " "), template)
+}
+
+// labelArguments returns the arguments for a query from a [printfScope] with the same labels.
+func labelArguments(labels ...metric.Label) string {
+	text := " " + botVariable
 	for _, l := range labels {
 		text += " $labels." + l.Name
 	}

@@ -96,7 +96,7 @@ func (c comparison) forAllBots() comparison {
 
 // subject returns the labels for which the alert fires separately, followed by the given labels.
 func (c comparison) subject(more ...metric.Label) []metric.Label {
-	return slices.Concat(perBot, c.baseline.Per, more)
+	return slices.Concat(c.perBot(), c.baseline.Per, more)
 }
 
 func (c comparison) isRating() bool { return c.baseline.Scale.Best > c.baseline.Scale.Worst }

@@ -13,7 +13,7 @@ import (
 func TestCauseNamesTheModelOnlyIfCallsReportIt(t *testing.T) {
 	_, alerts, err := Rules(Defaults().withExampleBudget())
 	require.NoError(t, err)
-	firing := promql.Sample{T: (2 * time.Hour).Milliseconds(), Metric: labels.FromStrings("job", "k", "bot", "b", "channel", "web")}
+	firing := promql.Sample{T: (2 * time.Hour).Milliseconds(), Metric: labels.FromStrings("job", "j", "bot", "b", "channel", "web")}
 	for _, model := range []string{"gpt-5", ""} {
 		series := `{job="j",instance="a",bot="b",channel="web",currency="USD",error="timeout"`
 		if model != "" {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/configfile"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 // Config holds the user's settings for recording rules and alerts. The zero value is not usable, so
@@ -23,6 +24,7 @@ type Config struct {
 	Panels          map[string]Panel `yaml:"-"` // the panel that shows each alert, keyed by Alert.Key
 	ProvisionedUIDs []string         `yaml:"-"` // UIDs of alerts that earlier runs may have provisioned in Grafana
 
+	Installation     []string `yaml:"installation_labels" doc:"Target labels that identify an installation. Alerts fire separately for each installation and keep these labels, except replica_labels. They always keep job."`
 	Replicas         []string `yaml:"replica_labels" doc:"Target labels that differ between replicas, such as [instance]. If set, replicas are counted once."`
 	Anchored         bool     `yaml:"anchored" doc:"Use exact counts instead of estimates. Needs the Prometheus feature promql-extended-range-selectors."`
 	GrafanaURL       string   `yaml:"grafana_url" doc:"URL at which users open Grafana. Used for the dashboard_url annotation."`
@@ -96,6 +98,9 @@ func Defaults() Config {
 		Overrides:  []Override{},
 
 		OptionalRecords: true, // existing installations may query these series
+	}
+	for _, l := range promql.DefaultInstallation {
+		c.Installation = append(c.Installation, l.Name)
 	}
 	for _, spec := range alertSpecs() {
 		c.Alerts[spec.key] = spec.defaults
@@ -196,6 +201,7 @@ func (c Config) validate() error {
 			return fmt.Errorf("budgets[%d]: duplicate budget for the same bot or match and the same currency; remove one of the two", i)
 		}
 	}
-	return cmp.Or(checkWindows(c.Windows), errorIf("held_above", c.HeldAbove, c.HeldAbove < 0, "0 or a positive number"),
+	return cmp.Or(c.validateInstallation(), checkWindows(c.Windows),
+		errorIf("held_above", c.HeldAbove, c.HeldAbove < 0, "0 or a positive number"),
 		errorIf("confidence", c.Confidence, c.Confidence <= 0 || c.Confidence >= 1, "a number above 0 and below 1, such as 0.95"))
 }

@@ -183,8 +183,8 @@ func TestOverridesApplyOnlyToTheirBotsAndChannels(t *testing.T) {
 		}
 	}
 	require.Equal(t, []string{"bot-fallback-rate-high-2h", "bot-fallback-rate-high-2h-shop-voice", "bot-fallback-rate-high-2h-voice"}, uids)
-	require.Equal(t, []string{`warning {bot="shop", channel="web", job="j"}`, `warning shop voice{bot="shop", channel="voice", job="k"}`,
-		`info voice{bot="bank", channel="voice", job="j"}`}, firing)
+	require.Equal(t, []string{`warning {bot="shop", channel="web", job="j", namespace="bots"}`, `warning shop voice{bot="shop", channel="voice", job="k", namespace="bots"}`,
+		`info voice{bot="bank", channel="voice", job="j", namespace="bots"}`}, firing)
 	require.Equal(t, 0.25, Limits(cfg)["Fallback rate"].At, "dashboards show the threshold without overrides")
 
 	// The rule for one bot's override must not mention the bots of other overrides. Otherwise the

@@ -25,7 +25,7 @@ func (sel selection) csatLow(s Score) {
 	}
 	starts := low
 	if !s.Chosen && s.Severity != critical {
-		starts = low.Unless(sel.csatDropReported(s), perBot...)
+		starts = low.Unless(sel.csatDropReported(s), sel.perBot()...)
 	}
 	sel.addAlert(Alert{
 		Expr: low, Stateful: starts.Or(sel.csatStillLow(s)), period: s.Window,
@@ -55,7 +55,7 @@ func (sel selection) csatDropReported(s Score) promql.Expr {
 	dropped := sel.firing("BotCSATDropped").Not(alertSeverity, info)
 	within := func(w Duration) promql.Expr { return dropped.EachOver("count_over_time", w.window()+":10m") }
 	recent := min(day, s.Window)
-	return within(recent).Or(within(s.Window).Unless(sel.csatClearlyBelow(s.Below, recent), perBot...))
+	return within(recent).Or(within(s.Window).Unless(sel.csatClearlyBelow(s.Below, recent), sel.perBot()...))
 }
 
 // csatStillLow returns the average rating of a firing alert until it is clearly above the threshold.
@@ -64,5 +64,5 @@ func (sel selection) csatStillLow(s Score) promql.Expr {
 	most := round((bestRating - s.Below) / 5)
 	margin := sel.csatMarginOfError(s.Window).Func("clamp", min(weeklyRatingSwing, most), most)
 	average := sel.hourlyMean(collectors.AverageFirstScore, s.Window, 0, 1)
-	return average.Compare("<", promql.Number(s.Below).Add(margin)).And(sel.firing(sel.spec.key).Each(), perBot...)
+	return average.Compare("<", promql.Number(s.Below).Add(margin)).And(sel.firing(sel.spec.key).Each(), sel.perBot()...)
 }

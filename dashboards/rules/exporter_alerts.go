@@ -31,11 +31,11 @@ func (sel selection) last(d *metric.Def) promql.Expr {
 // Counting minutes keeps the alert firing while a process is in a crash loop. A healthy process is
 // scraped for more than three minutes before the alert's pending period ends. This holds both for a
 // new process and after a Prometheus restart, when scraping takes up to five minutes to resume.
-func disappearedJobs(process promql.Selector, s Recent) promql.Expr {
-	presentMinutes := process.Each().Aggregate("group", promql.Job).
+func (sel selection) disappearedJobs(process promql.Selector, s Recent) promql.Expr {
+	presentMinutes := process.Each().Aggregate("group", sel.perInstallation()...).
 		Over("count_over_time", promql.For(10*time.Minute), promql.For(time.Minute))
-	before := process.Ago(promql.For(10*time.Minute)).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
-	return before.Unless(presentMinutes.Where(">", 3))
+	before := process.Ago(promql.For(10*time.Minute)).EachOver("last_over_time", s.Lookback.window())
+	return before.Aggregate("group", sel.perInstallation()...).Unless(presentMinutes.Where(">", 3))
 }
 
 // exporterAlerts returns the alerts on the exporter itself.
@@ -45,7 +45,7 @@ func exporterAlerts() []alertSpec {
 			Common: Common{Severity: critical, For: 5 * minute}, Lookback: day,
 		}, func(sel selection, s Recent) promql.Expr {
 			ready := sel.scope.Of(self.Ready)
-			return disappearedJobs(ready, s).Or(ready.EachOver("last_over_time", s.Lookback.window()).Aggregate("absent"))
+			return sel.disappearedJobs(ready, s).Or(ready.EachOver("last_over_time", s.Lookback.window()).Aggregate("absent"))
 		}, Alert{
 			OnError:   true,             // only this alert fires if Grafana cannot reach Prometheus
 			Dashboard: []metric.Label{}, // link without a job filter, because absent() returns no job label
@@ -59,7 +59,8 @@ func exporterAlerts() []alertSpec {
 				"the last {lookback}",
 		}),
 		singleRule("BotExporterNotReady", Common{Severity: critical, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
-			return sel.scope.Of(self.Ready).EachOver("max_over_time", scrapeGapTolerance.window()).Max(promql.Job, promql.Partition).Where("==", 0)
+			ready := sel.scope.Of(self.Ready).EachOver("max_over_time", scrapeGapTolerance.window())
+			return ready.Max(sel.perInstallation(promql.Partition)...).Where("==", 0)
 		}, Alert{
 			Summary: "No exporter of " + jobText + " has been ready for {for:amount}: KPIs are missing or not " +
 				"updating.",
@@ -73,8 +74,11 @@ func exporterAlerts() []alertSpec {
 		// BotPartitionMissing also fires for a partition whose exporter is not scraped at all,
 		// because the other exporters report how many partitions there should be.
 		singleRule("BotPartitionMissing", Common{Severity: critical, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
+			// The partitions of one job can run in several namespaces or clusters.
 			ready := sel.last(self.Ready).Max(promql.Job, promql.Partition).Sum(promql.Job)
-			return sel.last(self.Partitions).Max(promql.Job).Sub(ready).Where(">", 0)
+			partitions := sel.last(self.Partitions).Max(promql.Job)
+			affected := sel.last(self.Partitions).CompareOn("==", partitions, promql.Job).Aggregate("group", sel.perInstallation()...)
+			return affected.MulCopying(nil, partitions.Sub(ready).Where(">", 0), promql.Job)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.",
 			Description: "The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. " +
@@ -88,7 +92,7 @@ func exporterAlerts() []alertSpec {
 		// partitions. This happens after an incomplete repartitioning, or if one of them reads the
 		// whole stream.
 		singleRule("BotPartitionsMixed", Common{Severity: warning, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
-			return sel.last(self.Partitions).Max(promql.Job).Compare(">", sel.last(self.Partitions).Min(promql.Job))
+			return sel.last(self.Partitions).Max(sel.perInstallation()...).Compare(">", sel.last(self.Partitions).Min(sel.perInstallation()...))
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.",
 			Description: "The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some " +
@@ -107,23 +111,14 @@ func exporterAlerts() []alertSpec {
 			Meaning:   "Events arrive in the wrong partition, so some users and chats may be counted twice.",
 			Threshold: "more than {above} events arrived in the wrong partition in the last {window}",
 		}),
-		// BotCountedTwice detects replicas, which are targets that differ only in their address.
-		// Unless replica_labels is configured, queries add up the replicas and count every event
-		// twice.
-		singleRule("BotCountedTwice", Common{Severity: warning, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
-			if len(sel.scope.Replicas) > 0 {
-				return promql.Expr{}
-			}
-			return sel.last(self.Ready).Without("count", promql.Instance, metric.Label{Name: "pod"}).Where(">", 1)
-		}, Alert{
+		singleRule("BotCountedTwice", Common{Severity: warning, For: 5 * minute}, countedTwice, Alert{
 			Summary: "Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.",
-			Description: "Job {{ $labels.job }} has {{ $value }} exporters whose target labels differ only in instance or pod, so " +
-				"they appear to read the same stream. To count each event once, set replica_labels and regenerate the " +
-				"rules and dashboards.",
-			Meaning: "KPIs are too high, because several exporters count the same events and the rules and dashboards add " +
+			Description: "Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, " +
+				"add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.",
+			Meaning: "KPIs are too high, because several targets count the same events and the rules and dashboards add " +
 				"up their values.",
-			Threshold: "two or more exporters have the same target labels apart from `instance` and `pod`. This alert is not " +
-				"generated if `replica_labels` is set",
+			Threshold: "targets of one installation and partition have the same first event, or differ only in `instance` and `pod`. " +
+				"Targets that `replica_labels` merges count as one",
 		}),
 		singleRule("BotCountedAnew", Recent{
 			Common: Common{Severity: warning}, Lookback: day,
@@ -146,7 +141,7 @@ func exporterAlerts() []alertSpec {
 		}),
 		singleRule("BotStreamIdentityBroken", Common{Severity: critical, For: minute}, func(sel selection, s Common) promql.Expr {
 			field := self.Mismatch.Label("field")
-			return sel.last(self.Mismatch).Max(promql.Job, field).Where(">", 0)
+			return sel.last(self.Mismatch).Max(sel.perInstallation(field)...).Where(">", 0)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: the NATS stream does not match the exporter's checkpoint, so the exporter has " +
 				"stopped counting events.",
@@ -200,12 +195,12 @@ func exporterAlerts() []alertSpec {
 		// stream sequence number. Replicas reach that number at different times, so each exporter
 		// keeps its last 16 hashes exposed.
 		singleRule("BotReplicasDiverged", Common{Severity: warning}, func(sel selection, s Common) promql.Expr {
-			slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
+			slot := sel.perInstallation(self.Digest.Labels...)
 			digests := sel.scope.Of(self.Digest).Each()
 			sequences := sel.scope.Of(self.DigestSequence).Each()
 			differ := digests.Aggregate("stddev", slot...).Where(">", 0)
 			same := sequences.Aggregate("stddev", slot...).Where("==", 0)
-			return sequences.Max(slot...).And(differ).And(same).Min(promql.Job, self.Digest.Label("basis"))
+			return sequences.Max(slot...).And(differ).And(same).Min(sel.perInstallation(self.Digest.Label("basis"))...)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.",
 			Description: "Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. " +
@@ -253,7 +248,7 @@ func exporterAlerts() []alertSpec {
 		singleRule("BotStreamUnread", Common{Severity: critical, For: 5 * minute}, func(sel selection, s Common) promql.Expr {
 			setting := self.Advice.Label("setting")
 			return sel.scope.Of(self.Advice).Is(setting, "subjects", "origin").
-				EachOver("last_over_time", scrapeGapTolerance.window()).Max(promql.Job, setting).
+				EachOver("last_over_time", scrapeGapTolerance.window()).Max(sel.perInstallation(setting)...).
 				Where(">", 0)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low " +
@@ -266,19 +261,7 @@ func exporterAlerts() []alertSpec {
 			Threshold: "an exporter reports that the stream does not store the expected subjects, or fails to copy messages " +
 				"from another stream",
 		}),
-		singleRule("BotSeriesNearLimit", Usage{
-			Common: Common{Severity: warning, For: 15 * minute}, Above: 0.9,
-		}, func(sel selection, s Usage) promql.Expr {
-			return sel.last(self.Series).Div(sel.last(self.SeriesLimit)).Where(">", s.Above)
-		}, Alert{
-			Summary: "Exporter " + instanceText + ": the KPI metrics use {{ $value | humanizePercentage }} of the series " +
-				"limit (threshold {above:percent}).",
-			Description: "When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other " +
-				"label values together as __other__.",
-			Meaning: "The number of KPI series is close to the exporter's series limit. At the limit, new label values are " +
-				"counted together as `__other__`.",
-			Threshold: "the number of KPI series is above {above:percent} of the limit in `limits.series`",
-		}),
+		alert("BotSeriesNearLimit", Usage{Common: Common{Severity: warning, For: 15 * minute}, Above: 0.9}, seriesMissing),
 	}
 }
 
@@ -287,12 +270,12 @@ func exporterAlerts() []alertSpec {
 func receiverDown(sel selection, s Recent) {
 	received := sel.scope.Of(self.ReceivedEvents)
 	// Receivers that run inside an exporter are excluded, because BotExporterDown covers them.
-	exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", promql.Job)
+	exporter := sel.scope.Of(self.Ready).EachOver("last_over_time", s.Lookback.window()).Aggregate("group", sel.perInstallation()...)
 	refused := sel.scope.Of(self.ReceiverRejected).Is(self.ReceiverRejected.Label("reason"), "not_stored")
 	sel.addAlert(Alert{
-		Expr: disappearedJobs(received, s).Unless(exporter).
-			Or(refused.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0).
-				Unless(received.Increase(scrapeGapTolerance.window()).Sum(promql.Job).Where(">", 0))),
+		Expr: sel.disappearedJobs(received, s).Unless(exporter).
+			Or(refused.Increase(scrapeGapTolerance.window()).Sum(sel.perInstallation()...).Where(">", 0).
+				Unless(received.Increase(scrapeGapTolerance.window()).Sum(sel.perInstallation()...).Where(">", 0))),
 		Dashboard: []metric.Label{}, // link without a job filter, because the dashboard lists only exporter jobs
 		Summary: "The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are " +
 			"missing from the KPIs.",

@@ -2,6 +2,7 @@ package rules
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
@@ -30,13 +31,13 @@ type facts struct {
 // templates returns the summary, and the start of the dashboard link's time range. Both refer to the shortest
 // unusual window. If no window is unusual any longer, they refer to the last day.
 func (f facts) templates(c comparison, unusual func(comparison) promql.Expr) (summary, linkStart string) {
-	c.scope = printfScope(c.scope, c.subject()...)
+	c.scope = printfScope(c.scope, c.baseline.Per...)
 	shortest := c.recorded().observations.And(unusual(c)).Lowest()
-	withWindow := withQuery(shortest.OrElse(c.recorded(day).observations.Where(">", 0)), labelArguments(c.subject())) +
+	withWindow := withQuery(shortest.OrElse(c.recorded(day).observations.Where(">", 0)), labelArguments(c.baseline.Per...)) +
 		`{{ $window := . | first | label "window" }}`
 
-	c.scope = printfScope(c.scope, c.subject(alertWindow)...)
-	arguments := labelArguments(c.subject()) + " $window"
+	c.scope = printfScope(c.scope, append(slices.Clone(c.baseline.Per), alertWindow)...)
+	arguments := labelArguments(c.baseline.Per...) + " $window"
 	s := c.recorded()
 	sample := "{{ . | first | value | " + countFormat + " }} " + f.sample
 	text := fmt.Sprintf("%s of %s in the last {{ $window }}, where %s usual",

@@ -58,6 +58,7 @@ func newBuilder(cfg Config) *builder {
 		b.scope.Target = []string{s}
 	}
 	b.scope.Replicas = cfg.ReplicaLabels()
+	b.scope.Installation = cfg.InstallationLabels()
 	b.scope.Anchored = cfg.Anchored
 	return b
 }

@@ -15,7 +15,7 @@ func (sel selection) hourlyCount(c collectors.Count, w, ago Duration, per ...met
 	if ago > 0 {
 		offset = ago.window()
 	}
-	return sel.scope.Count(c, w.window()+":1h", offset, groupLabels(c, per)...)
+	return sel.scope.Count(c, w.window()+":1h", offset, groupLabels(sel.perInstallation(), c, per)...)
 }
 
 // hourlyMean returns a KPI's value from hourly samples, if its sample size is at least minCount.

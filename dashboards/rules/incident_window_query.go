@@ -15,7 +15,8 @@ func IncidentWindows() promql.Expr {
 	}
 	unusual := each(deviationSeries).Where(">", 1).Or(each(lowSeries))
 	shortest := each(increaseOf(collectors.BaselineObservations)).And(unusual).Lowest(subject...)
-	return each(ongoingSeries).MulCopying(alertWindow, shortest, subject...).Aggregate("group", append(subject, alertName, alertWindow)...)
+	windows := each(ongoingSeries).MulCopying([]metric.Label{alertWindow}, shortest, subject...)
+	return windows.Aggregate("group", append(subject, alertName, alertWindow)...)
 }
 
 // IncidentWindowRanges maps each window of [IncidentWindows] to the time range that a link should open.

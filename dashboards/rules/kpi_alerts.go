@@ -57,7 +57,7 @@ func kpiAlerts() []alertSpec {
 		}, func(sel selection, s Age) promql.Expr {
 			const w, few = 30 * minute, 5
 			accepted := collectors.All(collectors.HandoverWait)
-			long := sel.scope.Of(collectors.HandoverOldestRecentWait).Now().Max(perBot...).Where(">", s.Above.seconds())
+			long := sel.scope.Of(collectors.HandoverOldestRecentWait).Now().Max(sel.perBot()...).Where(">", s.Above.seconds())
 			e := sel.withMinCount(long, collectors.Takeovers.Numerator, w, 0, few).And(sel.count(accepted, w, 0).Where("==", 0)).
 				And(sel.count(accepted, 6*hour, 0).Where(">", 0))
 			return e.And(sel.minCountAround(accepted, w, day).Where(">=", few)).Unless(sel.minCountAround(accepted, w, week).Where("==", 0))
@@ -281,7 +281,7 @@ func (sel selection) costHigh(s Spend) {
 		Or(promql.Number(0).Mul(calls).Add(promql.Number(parts)))
 	e := above(sel.count(cost, s.Window, week, in)).And(above(sel.count(cost, week, s.Window, in).Per(part)))
 	a := Alert{
-		Expr: e.And(calls.Where(">=", s.MinCount), perBot...), period: s.Window,
+		Expr: e.And(calls.Where(">=", s.MinCount), sel.perBot()...), period: s.Window,
 		Summary: botChannelPrefix + "LLM calls cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in the last " +
 			"{window:words}, more than {factor} times the usual cost.",
 		Description: "The threshold for " + botChannelText + " is {factor} times the usual cost, plus {above} " +
@@ -297,7 +297,7 @@ func (sel selection) costHigh(s Spend) {
 			"week's cost per chat, that amount is used instead",
 	}
 	if s.fixed() {
-		a.Expr = sel.count(cost, s.Window, 0, in).Where(">", s.Above).And(calls.Where(">=", s.MinCount), perBot...)
+		a.Expr = sel.count(cost, s.Window, 0, in).Where(">", s.Above).And(calls.Where(">=", s.MinCount), sel.perBot()...)
 		a.Summary = botChannelPrefix + "LLM calls cost {{ $value | printf \"%.2f\" }} {{ $labels.currency }} in the last " +
 			"{window:words} (threshold {above} {{ $labels.currency }})."
 		a.Description = "The LLM cost of " + botChannelText + " is above the fixed threshold that is configured for this " +

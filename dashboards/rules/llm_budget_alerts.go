@@ -175,6 +175,18 @@ func (s spending) unpriced(by ...metric.Label) promql.Expr {
 	return count(collectors.LLMUnpricedCalls).Per(count(collectors.LLMCalls))
 }
 
+// withInstallation adds labels such as namespace for routing, if all calls have the same values for them. A budget
+// covers all installations together, so its alerts cannot be grouped by these labels.
+func (s spending) withInstallation(e promql.Expr) promql.Expr {
+	labels := s.cfg.labelsBesideJob()
+	if len(labels) == 0 {
+		return e
+	}
+	all := s.scope.Of(collectors.LLMCalls).EachOver("last_over_time", hour.window()).Aggregate("group", labels...)
+	only := all.AndAny(all.Aggregate("count").Where("==", 1))
+	return e.MulCopying(labels, only.OrElse(promql.Number(1).Func("vector")))
+}
+
 // perBudget declares an alert whose rules are repeated for each configured budget.
 func perBudget(key string, defaults Common, form func(spending) []Alert) alertSpec {
 	return alert(key, defaults, func(sel selection, _ Common) {
@@ -193,6 +205,7 @@ func perBudget(key string, defaults Common, form func(spending) []Alert) alertSp
 				if b.Bot == "" {
 					a.Expr = a.Expr.WithLabel(BudgetName, b.subject())
 				}
+				a.Expr = s.withInstallation(a.Expr)
 				a.Summary = placeholders.Replace(a.Summary)
 				a.Description = placeholders.Replace(a.Description)
 				a.Cause = cmp.Or(a.Cause, s.details())

@@ -18,17 +18,17 @@ const llmReach = 2
 var (
 	llmImpactSeries = baselineSeries("window:bot_llm_errors:impact")
 	llmEffectSeries = baselineSeries("window:bot_baseline:explained_by_llm")
-	perBotAndWindow = []metric.Label{promql.Job, metric.Bot, alertWindow}
 )
 
 // recordLLMImpact returns the recording rule behind [comparison.llmImpact], for the comparison of LLM errors.
 func (c comparison) recordLLMImpact() rule {
 	s := c.recorded()
+	perBotAndWindow := c.perInstallation(metric.Bot, alertWindow)
 	rise := promql.Number(llmReach).Mul(c.excess(s).Sum(perBotAndWindow...)).Per(s.observations.Sum(perBotAndWindow...))
 	// A pending alert counts, because an effect can show within the same minute.
 	active := c.ruleOutput(alertSeries).Is(alertName, c.spec.key).Not(alertSeverity, info).Each()
 	reported := c.series(firedSeries, week).Not(alertSeverity, info).Each().Or(active)
-	return c.record(llmImpactSeries, rise.And(reported, promql.Job, metric.Bot), fmt.Sprintf(
+	return c.record(llmImpactSeries, rise.And(reported, c.perInstallation(metric.Bot)...), fmt.Sprintf(
 		"The rise in other rates that reported LLM errors explain, which is %d times their own rise. Other alerts read this series.", llmReach))
 }
 
@@ -48,6 +48,6 @@ func (c comparison) recordLLMEffect() rule {
 	if c.isRating() {
 		change = change.Div(promql.Number(c.baseline.Scale.Best - c.baseline.Scale.Worst))
 	}
-	return c.record(llmEffectSeries, change.CompareOn("<", c.llmImpact(), perBotAndWindow...),
+	return c.record(llmEffectSeries, change.CompareOn("<", c.llmImpact(), c.perInstallation(metric.Bot, alertWindow)...),
 		"The windows in which reported LLM errors explain the part of the deviation that is above 1. This needs bot-llm.yml.")
 }

@@ -187,7 +187,7 @@ func (a *Alert) annotations(cfg Config, labels string, text func(string) string)
 	}
 	return map[string]string{
 		"summary":       text(a.Summary),
-		"description":   text(a.Description),
+		"description":   text(a.Description + cfg.installationText()),
 		"dashboard_url": link,
 		"runbook_url":   strings.TrimSuffix(cfg.RunbookURL, "/") + "/" + url.PathEscape(a.Name) + ".md",
 	}

@@ -154,7 +154,7 @@ func (r thresholdRule) starts() (promql.Expr, []rule) {
 		starts := r.series(aboveThresholdSeries).Each().Unless(reported(longest), r.subject()...)
 		if r.alert.followsLLM {
 			outage := r.llmImpact(windowOf(slices.Min(r.rate.Windows)).length).Compare(">", r.share(0.5))
-			starts = starts.Unless(outage, promql.Job, metric.Bot)
+			starts = starts.Unless(outage, r.perInstallation(metric.Bot)...)
 		}
 		return starts, []rule{r.recordAbove()}
 	}
@@ -220,15 +220,15 @@ func (r thresholdRule) linkStart() string {
 	if rangeFor(shortest) == rangeFor(longest) {
 		return ""
 	}
-	r.scope = printfScope(r.scope, r.subject()...)
-	ifSudden := withQuery(r.alert.above(r.selection, r.rate.Share, shortest), labelArguments(r.subject()))
+	r.scope = printfScope(r.scope, r.baseline.Per...)
+	ifSudden := withQuery(r.alert.above(r.selection, r.rate.Share, shortest), labelArguments(r.baseline.Per...))
 	return ifSudden + timeTemplate(-rangeFor(shortest)) + "{{ else }}" + timeTemplate(-rangeFor(longest)) + "{{ end }}"
 }
 
 // currentRates returns a template with a sentence about each of the threshold's windows.
 func (r thresholdRule) currentRates() string {
-	scope := printfScope(r.scope, r.subject()...)
-	arguments := labelArguments(r.subject())
+	scope := printfScope(r.scope, r.baseline.Per...)
+	arguments := labelArguments(r.baseline.Per...)
 	var text strings.Builder
 	for _, w := range r.rate.Windows {
 		affected := queriedValue(scope.Count(r.alert.kpi.Numerator, w.window(), ""), arguments, countFormat)

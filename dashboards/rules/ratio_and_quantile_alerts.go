@@ -10,13 +10,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// groupLabels returns the labels that a count is grouped by. These are job, then bot and channel if
+// groupLabels returns the labels that a count is grouped by. These are the target labels, then bot and channel if
 // the metric has them, and then the given extra labels.
-func groupLabels(c collectors.Count, per []metric.Label) []metric.Label {
+func groupLabels(target []metric.Label, c collectors.Count, per []metric.Label) []metric.Label {
 	if c.Series[0].Metric.PerPair() {
-		return slices.Concat(perBot, per)
+		return slices.Concat(target, []metric.Label{metric.Bot, metric.Channel}, per)
 	}
-	return slices.Concat(perJob, per)
+	return slices.Concat(target, per)
 }
 
 // baselineWindow is a week that is sampled hourly. A baseline needs no more precision, and a rule that
@@ -31,9 +31,9 @@ func (sel selection) count(c collectors.Count, w, ago Duration, per ...metric.La
 		before = ago.window()
 	}
 	if ago > 0 && w == week {
-		return sel.scope.Count(c, baselineWindow, before, groupLabels(c, per)...)
+		return sel.scope.Count(c, baselineWindow, before, groupLabels(sel.perInstallation(), c, per)...)
 	}
-	return sel.scope.Count(c, w.window(), before, groupLabels(c, per)...)
+	return sel.scope.Count(c, w.window(), before, groupLabels(sel.perInstallation(), c, per)...)
 }
 
 func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Label) promql.Expr {
@@ -42,7 +42,7 @@ func (sel selection) ratio(k collectors.KPI, w, ago Duration, per ...metric.Labe
 
 // scaledRatio returns a KPI's ratio multiplied by factor.
 func (sel selection) scaledRatio(factor float64, k collectors.KPI, w, ago Duration) promql.Expr {
-	part := sel.scope.ZeroIfMissing(k, sel.count(k.Numerator, w, ago), w.window(), perBot...)
+	part := sel.scope.ZeroIfMissing(k, sel.count(k.Numerator, w, ago), w.window(), sel.perBot()...)
 	return promql.Number(factor).Mul(part).Div(sel.count(k.Denominator, w, ago))
 }
 
@@ -63,7 +63,8 @@ func (sel selection) withMinCountInBoth(e promql.Expr, k collectors.KPI, w, befo
 // existedAgo returns a query that has a result if the count's series already existed the given time
 // ago. Alerts use it to avoid treating a partly covered window as complete.
 func (sel selection) existedAgo(c collectors.Count, ago Duration, per ...metric.Label) promql.Expr {
-	return sel.scope.Series(c.Series[0]).Ago(ago.window()).EachOver("last_over_time", hour.window()).Sum(groupLabels(c, per)...)
+	earlier := sel.scope.Series(c.Series[0]).Ago(ago.window()).EachOver("last_over_time", hour.window())
+	return earlier.Sum(groupLabels(sel.perInstallation(), c, per)...)
 }
 
 // minCountAround returns a query for how many events there were, at the least, around an earlier
@@ -190,7 +191,7 @@ type quantileAlert struct {
 func (a quantileAlert) high(sel selection, s Quantile) {
 	sel.recordLimit(a.kpi, s.Above.seconds(), s.Quantile, s.MinCount)
 	p := fmt.Sprintf("p%v", round(100*s.Quantile))
-	buckets := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(slices.Concat(perBot, []metric.Label{promql.LE})...)
+	buckets := sel.scope.Buckets(a.kpi).Increase(s.Window.window()).Sum(sel.perBot(promql.LE)...)
 	comparison := ">"
 	value := "{{ $value | humanizeDuration }}"
 	if s.Above.seconds() == slices.Max(a.kpi.Numerator.Series[0].Metric.Buckets) { // histogram_quantile never exceeds the last bound

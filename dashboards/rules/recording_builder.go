@@ -40,7 +40,7 @@ func count(c collectors.Count, per ...metric.Label) recordedCount {
 		}
 		name += "_" + part
 	}
-	return recordedCount{name: name, count: c, by: groupLabels(c, per)}
+	return recordedCount{name: name, count: c, by: groupLabels(perJob, c, per)}
 }
 
 // as changes the count's recorded name to a metric's name, without _total, followed by the given

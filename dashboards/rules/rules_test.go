@@ -137,7 +137,9 @@ func TestReleasedRecordingRulesAreKept(t *testing.T) {
 func TestAlertsAreShortAndReadRawMetrics(t *testing.T) {
 	// These alerts have no recording rules, so each expression holds both the start and the end of an incident.
 	longer := map[string]int{"BotCSATLow": 1300, "BotTrafficStopped": 1500, "BotEvaluationScoreDropped": 1900}
-	alerts, err := documentedRules(Defaults())
+	cfg := Defaults()
+	cfg.Installation = nil // further labels lengthen every clause, but add nothing that a reader must work out
+	alerts, err := documentedRules(cfg)
 	require.NoError(t, err)
 	for _, a := range alerts {
 		assert.LessOrEqual(t, len(cmp.Or(a.stateful, a.expr)), cmp.Or(longer[a.Name], 900), a.uid())

@@ -10,8 +10,8 @@ import (
 func (sel selection) csatFallWithoutBaseline(s ScoreDrop) promql.Expr {
 	csat := collectors.AverageFirstScore
 	average := func(ago promql.Window) promql.Expr {
-		ratings := sel.scope.Count(csat.Denominator, baselineWindow, ago, perBot...).Where(">=", s.MinCount)
-		return sel.scope.Count(csat.Numerator, baselineWindow, ago, perBot...).Div(ratings)
+		ratings := sel.scope.Count(csat.Denominator, baselineWindow, ago, sel.perBot()...).Where(">=", s.MinCount)
+		return sel.scope.Count(csat.Numerator, baselineWindow, ago, sel.perBot()...).Div(ratings)
 	}
 	baseline := comparison{sel, collectors.CSATBaseline}.inlined(windowOf(week)).observations
 	return average(week.window()).Sub(average("")).Where(">", s.Points).Unless(baseline)

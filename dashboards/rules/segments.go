@@ -34,7 +34,6 @@ const baselinePadding = 3
 var (
 	segmentOutcome = collectors.SegmentChats.Label("outcome") // tells the alert's two rates apart
 	perSegment     = slices.Concat(perBot, []metric.Label{collectors.Segment})
-	perSegmentRate = slices.Concat(perSegment, []metric.Label{segmentOutcome})
 )
 
 const (
@@ -62,7 +61,7 @@ func (sel selection) segmentUnhealthy(s SegmentRise) {
 	}
 	if !s.enabled() || isTuned(s, sel.spec.defaults) {
 		for _, w := range s.Windows {
-			sel.addAlert(segmentRule{s, w}.withMargin(sel.scope))
+			sel.addAlert(segmentRule{s, w, sel.perBot(collectors.Segment), sel.perBot(collectors.Segment, segmentOutcome)}.withMargin(sel.scope))
 		}
 	}
 }
@@ -70,7 +69,8 @@ func (sel selection) segmentUnhealthy(s SegmentRise) {
 // segmentRule builds the queries of one window's rule.
 type segmentRule struct {
 	SegmentRise
-	window Duration
+	window              Duration
+	perSegment, perRate []metric.Label
 }
 
 // withMargin returns a rule that fires if a segment's rate among n engaged chats is above
@@ -105,12 +105,12 @@ func (r segmentRule) baselineEnd() Duration { return max(r.window, day) }
 // its mixture of segments does.
 func (r segmentRule) rate(s promql.Scope) promql.Expr {
 	affected := affectedChats(s).Not(collectors.Segment, metric.Other).Increase(r.window.window())
-	return affected.Sum(perSegmentRate...).DivIgnoring(segmentOutcome, r.chats(s))
+	return affected.Sum(r.perRate...).DivIgnoring(segmentOutcome, r.chats(s))
 }
 
 // chats returns the number of engaged chats of each segment in the window.
 func (r segmentRule) chats(s promql.Scope) promql.Expr {
-	return engagedChats(s).Increase(r.window.window()).Sum(perSegment...)
+	return engagedChats(s).Increase(r.window.window()).Sum(r.perSegment...)
 }
 
 // baseline returns the earlier rates of each segment.
@@ -120,15 +120,15 @@ func (r segmentRule) baseline(s promql.Scope) promql.Expr {
 	ago := r.baselineEnd().window()
 	// The series of an outcome does not exist before the segment's first chat with that outcome.
 	none := promql.Number(0).Mul(s.Of(collectors.SegmentChats).Now())
-	before := affectedChats(s).Ago(ago).Increase(w).Or(none).Sum(perSegmentRate...)
-	return before.Add(promql.Number(baselinePadding)).DivIgnoring(segmentOutcome, engagedChats(s).Ago(ago).Increase(w).Sum(perSegment...))
+	before := affectedChats(s).Ago(ago).Increase(w).Or(none).Sum(r.perRate...)
+	return before.Add(promql.Number(baselinePadding)).DivIgnoring(segmentOutcome, engagedChats(s).Ago(ago).Increase(w).Sum(r.perSegment...))
 }
 
 // baselineAnnotation returns an annotation template that reports the segment's earlier rate.
 func (r segmentRule) baselineAnnotation(s promql.Scope) string {
-	rate := segmentValue(printfScope(s, perSegmentRate...), baselineWindow, r.baselineEnd().window())
-	return withQuery(rate, labelArguments(perSegmentRate)) + " In the week before, the rate was {{ . | first | value | " + percentFormat +
-		" }}.{{ end }}"
+	rate := segmentValue(printfScope(s, collectors.Segment, segmentOutcome), baselineWindow, r.baselineEnd().window())
+	return withQuery(rate, labelArguments(collectors.Segment, segmentOutcome)) +
+		" In the week before, the rate was {{ . | first | value | " + percentFormat + " }}.{{ end }}"
 }
 
 // segmentValue returns the query for one rate of one segment. The scope's last matcher selects the outcome.

@@ -14,7 +14,7 @@ func spanAlerts() []alertSpec {
 		singleRule("BotReceiverLagging", Age{
 			Common: Common{Severity: warning, For: 10 * minute}, Above: 2 * minute,
 		}, func(sel selection, s Age) promql.Expr {
-			return sel.last(self.SpanLag).Max(promql.Job).Where(">", s.Above.seconds())
+			return sel.last(self.SpanLag).Max(sel.perInstallation()...).Where(">", s.Above.seconds())
 		}, Alert{
 			Dashboard: []metric.Label{},
 			Summary: "Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old " +
@@ -27,7 +27,7 @@ func spanAlerts() []alertSpec {
 		singleRule("BotReceiverLostSpans", Count{
 			Common: Common{Severity: warning}, Window: hour, Above: 0,
 		}, func(sel selection, s Count) promql.Expr {
-			return sel.increaseFromZero(self.LostSpans, s.Window).Sum(promql.Job).Where(">", s.Above)
+			return sel.increaseFromZero(self.LostSpans, s.Window).Sum(sel.perInstallation()...).Where(">", s.Above)
 		}, Alert{
 			Dashboard: []metric.Label{},
 			Summary:   "Job {{ $labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.",

@@ -70,7 +70,7 @@ func (t trafficAlert) inLast(w Duration) promql.Expr { return t.sel.count(t.mess
 
 func (t trafficAlert) addUrgent(w Duration, above float64) {
 	// Use the busiest recent 6-hour window, so that this condition stays true several hours into an outage.
-	today := t.sel.scope.Count(t.messages, "6h:30m", "", perBot...).Over("max_over_time", "6h", "1h")
+	today := t.sel.scope.Count(t.messages, "6h:30m", "", t.sel.perBot()...).Over("max_over_time", "6h", "1h")
 	lastWeek := t.perHour(week).Where(">", above).And(today.Where(">", 3*above))
 	yesterday := t.perHour(day).Where(">", above).And(t.inLast(6*hour).Where(">", 3*above))
 	// If this time was quiet two weeks ago, and so was the hour before the silence, the busy day was an exception.
@@ -105,7 +105,7 @@ func (t trafficAlert) addQuiet() {
 // add adds the rule for one window. The query expected has a result if the window should have messages.
 func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold string) {
 	stopped := t.silent(expected, w)
-	stateful := stopped.Unless(t.reportedByOthers(w), perBot...).Or(t.stillDown(w))
+	stateful := stopped.Unless(t.reportedByOthers(w), t.sel.perBot()...).Or(t.stillDown(w))
 	t.sel.addAlert(Alert{
 		Window: w.String(), Module: "traffic", Settings: t.s, period: w,
 		Expr: t.unlessMuted(stopped, w), Stateful: t.unlessMuted(stateful, w),
@@ -127,11 +127,11 @@ func (t trafficAlert) silent(e promql.Expr, w Duration) promql.Expr {
 	const slowestScrape = 5 * minute
 	start := min(w, max(w-2*minute, slowestScrape)).window()
 	total := t.sel.scope.Series(t.messages.Series[0])
-	grew := total.Now().Sum(perBot...).Compare(">", total.Ago(start).Now().Sum(perBot...))
+	grew := total.Now().Sum(t.sel.perBot()...).Compare(">", total.Ago(start).Now().Sum(t.sel.perBot()...))
 	ready := t.sel.scope.Of(self.Ready)
 	return e.Unless(t.inLast(w).Where(">", 0)).Unless(grew).
-		And(ready.Each().Where("==", 1), promql.Job).
-		And(ready.Ago(start).Each().Where("==", 1), promql.Job)
+		And(ready.Each().Where("==", 1), t.sel.perInstallation()...).
+		And(ready.Ago(start).Each().Where("==", 1), t.sel.perInstallation()...)
 }
 
 // reportedByOthers has a result if the rule for another window has fired during the silence, with at least the same severity.
@@ -151,8 +151,8 @@ func (t trafficAlert) stillDown(w Duration) promql.Expr {
 	firing := t.sel.firing(t.sel.spec.key).Is(alertWindow, w.String()).Is(alertSeverity, t.s.Severity)
 	// A message must stay in this window for longer than keep_firing_for, or it could not resolve the alert.
 	resumed := t.inLast(min(w, hour)+t.sel.cfg.KeepFiring).Where(">", 0)
-	inUse := t.sel.scope.Count(t.messages, "7d:2h", "", perBot...).Where(">", 0)
-	return firing.Each().Aggregate("group", perBot...).Unless(resumed).And(inUse)
+	inUse := t.sel.scope.Count(t.messages, "7d:2h", "", t.sel.perBot()...).Where(">", 0)
+	return firing.Each().Aggregate("group", t.sel.perBot()...).Unless(resumed).And(inUse)
 }
 
 func (t trafficAlert) unlessMuted(e promql.Expr, w Duration) promql.Expr {

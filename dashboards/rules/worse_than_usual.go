@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
@@ -52,7 +51,7 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 		exceptions += " or LLM errors explain it"
 	}
 	if len(u.causes) > 0 && !pages {
-		starts = starts.Unless(c.fired(learned, u.causes...), promql.Job, metric.Bot, metric.Channel, alertWindow)
+		starts = starts.Unless(c.fired(learned, u.causes...), c.perBot(alertWindow)...)
 	}
 	a.Stateful = c.untilRecovered(starts)
 	a.Expr = c.worseWithoutState(threshold)

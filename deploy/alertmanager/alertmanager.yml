@@ -10,7 +10,7 @@
 # Dashboard links in notifications point to localhost until you set your Grafana URL. See deploy/prometheus/README.md.
 route:
   receiver: assistant
-  group_by: [alertname, job, bot]
+  group_by: [alertname, cluster, namespace, job, bot]
   group_wait: 30s
   group_interval: 5m
   repeat_interval: 12h
@@ -81,65 +81,65 @@ receivers:
 
 # No rule lets a warning suppress a critical alert. That is why some rules have a second version for critical alerts.
 inhibit_rules:
-  # While the exporter is down, stopped or lagging, its KPIs are out of date. Suppress the KPI alerts of that job, so that you
-  # are notified only about the cause.
+  # While the exporter is down, stopped or lagging, its KPIs are out of date. Suppress the KPI alerts of that installation, so
+  # that you are notified only about the cause.
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"', 'severity!="critical"']
-    equal: [job]
+    equal: [cluster, namespace, job]
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
-    equal: [job]
+    equal: [cluster, namespace, job]
   # An LLM outage makes most KPIs of the bot worse, also on channels that have too few calls to show the outage itself.
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"', 'baseline!="fixed"']
     target_matchers:
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
       - 'severity!="critical"'
-    equal: [job, bot]
+    equal: [cluster, namespace, job, bot]
   # An error rate above the fixed threshold may be usual for the bot, so it does not suppress a KPI that is worse than usual.
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"']
     target_matchers:
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
       - 'severity!="critical"'
       - 'baseline!="learned"'
-    equal: [job, bot]
+    equal: [cluster, namespace, job, bot]
   # If the whole bot has a problem, so does every segment. The alert on the bot suppresses the segments' alerts on the same rate.
   - source_matchers: ['alertname="BotHandoverRateHigh"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverRateHigh"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   # A drop in CSAT also lowers the weekly average, and users abandon a silent bot. Notify about such an effect only if you made it critical.
   - source_matchers: ['alertname="BotCSATDropped"']
     target_matchers: ['alertname="BotCSATLow"', 'severity!="critical"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotSilent"']
     target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   # An alert suppresses the less severe alerts with the same name and subject.
   - source_matchers: ['alertname=~"Bot.*"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'severity="warning"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
+    equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
   - source_matchers: ['alertname=~"Bot.*"', 'severity=~"critical|warning"', 'channel!=""']
     target_matchers: ['alertname=~"Bot.*"', 'severity="info"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome, evaluator]
+    equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator]
   # Some alerts have rules for several time windows. At the same severity, the shorter window suppresses the longer windows.
   # The four rules below cover the present, and windows of less than 20 minutes, of up to an hour, and of several hours.
   - source_matchers: ['alertname=~"Bot.*"', 'window="now"']
     target_matchers: ['alertname=~"Bot.*"', 'window!="now"']
-    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"1?[0-9]m"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
-    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|[0-9]+m|1h"']
-    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+h"']
     target_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+d|last week"']
-    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]

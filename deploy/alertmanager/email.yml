@@ -31,7 +31,7 @@ receivers:
 # The route and the inhibit rules are the same as in alertmanager.yml, whose comments explain them.
 route:
   receiver: assistant
-  group_by: [alertname, job, bot]
+  group_by: [alertname, cluster, namespace, job, bot]
   group_wait: 30s
   group_interval: 5m
   repeat_interval: 12h
@@ -57,54 +57,54 @@ route:
 inhibit_rules:
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"', 'severity!="critical"']
-    equal: [job]
+    equal: [cluster, namespace, job]
   - source_matchers: ['alertname=~"BotExporterDown|BotExporterNotReady|BotExporterLagging|BotStreamIdentityBroken"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'module!="exporter"']
-    equal: [job]
+    equal: [cluster, namespace, job]
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"', 'baseline!="fixed"']
     target_matchers:
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
       - 'severity!="critical"'
-    equal: [job, bot]
+    equal: [cluster, namespace, job, bot]
   - source_matchers: ['alertname="BotModelErrorsHigh"', 'severity!="info"']
     target_matchers:
       - 'alertname=~"Bot(AnswersSlow|ChatsAbandoned|CSATDropped|EvaluationScoreDropped|FallbackRateHigh|Handover.*|NegativeFeedbackHigh|SegmentUnhealthy|Silent)"'
       - 'severity!="critical"'
       - 'baseline!="learned"'
-    equal: [job, bot]
+    equal: [cluster, namespace, job, bot]
   - source_matchers: ['alertname="BotHandoverRateHigh"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"', 'severity!="critical"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotHandoverRateHigh"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="escalated"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"', 'severity!="critical"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"BotChatsAbandoned|BotSilent"', 'severity="critical"']
     target_matchers: ['alertname="BotSegmentUnhealthy"', 'outcome="abandoned"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotCSATDropped"']
     target_matchers: ['alertname="BotCSATLow"', 'severity!="critical"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname="BotSilent"']
     target_matchers: ['alertname="BotChatsAbandoned"', 'severity!="critical"']
-    equal: [job, bot, channel]
+    equal: [cluster, namespace, job, bot, channel]
   - source_matchers: ['alertname=~"Bot.*"', 'severity="critical"']
     target_matchers: ['alertname=~"Bot.*"', 'severity="warning"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
+    equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator, instance]
   - source_matchers: ['alertname=~"Bot.*"', 'severity=~"critical|warning"', 'channel!=""']
     target_matchers: ['alertname=~"Bot.*"', 'severity="info"']
-    equal: [alertname, job, bot, channel, tool, kind, segment, outcome, evaluator]
+    equal: [alertname, cluster, namespace, job, bot, channel, tool, kind, segment, outcome, evaluator]
   - source_matchers: ['alertname=~"Bot.*"', 'window="now"']
     target_matchers: ['alertname=~"Bot.*"', 'window!="now"']
-    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"1?[0-9]m"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|1?[0-9]m"']
-    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+m|1h"']
     target_matchers: ['alertname=~"Bot.*"', 'window!~"now|[0-9]+m|1h"']
-    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]
   - source_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+h"']
     target_matchers: ['alertname=~"Bot.*"', 'window=~"[0-9]+d|last week"']
-    equal: [alertname, severity, job, bot, channel, tool, kind, segment, outcome]
+    equal: [alertname, severity, cluster, namespace, job, bot, channel, tool, kind, segment, outcome]

@@ -13,7 +13,7 @@ spec:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
         - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observations_total{kpi="handover"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -27,7 +27,7 @@ spec:
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
         - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observed_total{kpi="handover"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -41,7 +41,7 @@ spec:
         # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_expected_total{kpi="handover"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -55,7 +55,7 @@ spec:
         # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
         - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]), "window", "20m", "", "")
               or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -69,7 +69,7 @@ spec:
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
         - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m]), "window", "20m", "", "")
               or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -93,14 +93,14 @@ spec:
             )
             unless (
               window:bot_baseline:observations{kpi="handover",window=~"3d|7d"}
-              unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
             )
           labels:
             kpi: handover
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -115,11 +115,11 @@ spec:
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
               / window:bot_baseline:observations{kpi="handover"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.5)
-              and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.5)
+              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
             )
           labels:
             kpi: handover
@@ -128,21 +128,21 @@ spec:
         # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) (
+              and on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:observations{kpi="handover"} > 0
-                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
               )
-              unless on (job, bot, channel) (
+              unless on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:deviation{kpi="handover"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="handover"}))
                 )
                 / window:bot_baseline:observations{kpi="handover"}
-                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
+                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
             )
@@ -155,17 +155,17 @@ spec:
             (1 - 1 / (window:bot_baseline:deviation{kpi="handover"} > 1))
             * (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
             / window:bot_baseline:observations{kpi="handover"}
-            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: handover
         # Fires if the chat handover rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotHandoverRateHigh
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="handover"} > 1
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
               unless window:bot_baseline:explained_by_llm{kpi="handover"}
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1
             )
           for: 1m
@@ -176,49 +176,49 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="handover"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))
-              - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d))
-              or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h]))
+              - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h] offset 1d))
+              or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="handover"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The chat handover rate, if it is above 30% in a window that has enough chats, unless the bot reaches 24% on ordinary days.
         # In its first week, a bot needs a usual rate of at least half the threshold for that exception.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
             (
-              sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-              / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
-              and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
-              or sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
-              / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
-              unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-              / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
-              and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
+              sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+              / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+              or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
+              / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
+              unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[6h]))
+              / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
+              and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
               unless (
-                sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
               )
-              and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
             )
-            unless on (job, bot, channel) (
+            unless on (cluster, namespace, job, bot, channel) (
               window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
               + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
               >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
               unless (
                 window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
                 < 0.15 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
-                unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
+                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
               )
             )
           labels:
@@ -231,20 +231,20 @@ spec:
               + 4 * sqrt(window:bot_baseline:observed{kpi="handover"} + 4)
             )
             / window:bot_baseline:observations{kpi="handover"}
-            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
+            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
           labels:
             kpi: handover
         # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
         - alert: BotHandoverRateHigh
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="handover"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
-              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.15
+              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
+              unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.15
               or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
-              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
-              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="handover"}[7d:10m])
+              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
+              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
+              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="handover"}[7d:10m])
             )
           for: 10m
           keep_firing_for: 10m
@@ -254,15 +254,15 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))
-              / sum by (job, bot, channel) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0.3
-              and sum by (job, bot, channel) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total{%[1]s}[1h]))
+              / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total{%[1]s}[1h])) > 0.3
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total{%[1]s}[1h])) >= 50` $bot) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h]))
-              - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h] offset 1d))
-              or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h]))
+              - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h] offset 1d))
+              or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{%[1]s}[1h])) > 0` $bot) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{%[1]s}[1h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{%[1]s}[1d])) > 0` $bot) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{%[1]s}[1d]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
         # The windows that have less than 33% of the usual handovers, minus 3 for chance.
         # That share is lower for a bot whose rate varies much from day to day.
         - record: window:bot_baseline:far_below_usual
@@ -279,25 +279,25 @@ spec:
         # It counts as the next longer window.
         - record: kpi:bot_baseline:sudden_fall
           expr: |-
-            sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[2h]))
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[2h]))
             < clamp_max(
-              sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
+              sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
               / (
-                sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h]))
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h]))
               ) / 2, 0.33
             )
-            * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) - 3
-            and sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) >= 20
-            and max_over_time(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
-            < 5 * min_over_time(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
+            * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) - 3
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) >= 20
+            and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
+            < 5 * min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
           labels:
             kpi: handover
             window: 3h
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -313,12 +313,12 @@ spec:
         # A recovery is a window since the alert began that has clearly more than half of the usual handovers.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) window:bot_baseline:expected{kpi="handover"} > 10
-              unless on (job, bot, channel) (
+              and on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="handover"} > 10
+              unless on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:observed{kpi="handover"} > window:bot_baseline:expected{kpi="handover"} / 2 + 3
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
+                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
             )
@@ -328,13 +328,13 @@ spec:
         # Fires if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and then until it is above half of that value.
         - alert: BotHandoverFell
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               (
                 kpi:bot_baseline:sudden_fall{kpi="handover"}
                 or window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
                 and window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"} offset 100m
               )
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
             )
           for: 1m
@@ -345,27 +345,27 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and (window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-              or window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1h"}
-              and on () kpi:bot_baseline:sudden_fall{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
+              and (window:bot_baseline:far_below_usual{%[1]s,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+              or window:bot_baseline:observed{%[1]s,kpi="handover",window="1h"}
+              and on () kpi:bot_baseline:sudden_fall{%[1]s,kpi="handover"}))
+              or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'Users ask for a human agent far less often than usual. The handover feature may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-              and (window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-              or window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1h"}
-              and on () kpi:bot_baseline:sudden_fall{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
+              and (window:bot_baseline:far_below_usual{%[1]s,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+              or window:bot_baseline:observed{%[1]s,kpi="handover",window="1h"}
+              and on () kpi:bot_baseline:sudden_fall{%[1]s,kpi="handover"}))
+              or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-handover.alerts
       interval: 1m
       rules:
         # Fires if the p75 handover wait time in the last 1h is above 5m.
         - alert: BotHandoverWaitLong
           expr: |-
-            histogram_quantile(0.75, sum by (job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
-            and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+            histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
           for: 20m
           keep_firing_for: 10m
           labels:
@@ -373,18 +373,18 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests. To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ $value | humanizeDuration }} in the last hour (threshold 5 minutes).'
         # Fires if a user has waited longer than 10m for a human agent.
         - alert: BotHandoverWaitLong
           expr: |-
-            max by (job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
-            and sum by (job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
-            and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m])) == 0
-            and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[6h])) > 0
-            and min_over_time(sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
-            unless min_over_time(sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
+            max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m])) == 0
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h])) > 0
+            and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
+            unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
           for: 2m
           keep_firing_for: 10m
           labels:
@@ -393,21 +393,21 @@ spec:
             window: now
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time. To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
         # Fires if the missed handover rate in the last 1d is above 50%.
         - alert: BotHandoverUnanswered
           expr: |-
-            sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
-            / (sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-            + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d]))) > 0.5
-            unless sum by (job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
-            / (sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
-            + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[6h]))) <= 0.5
-            and sum by (job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d))
-            and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-            + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d])) >= 50
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
+            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
+            + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))) > 0.5
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
+            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
+            + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))) <= 0.5
+            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d))
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
+            + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d])) >= 50
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -416,7 +416,7 @@ spec:
             window: 1d
           annotations:
             dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery. To find out what the affected chats have in common, run: bot-exporter why BotHandoverUnanswered{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverUnanswered{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'
     - name: bot-chats.alerts
@@ -425,10 +425,10 @@ spec:
         # Fires if the bot has not responded for 10m.
         - alert: BotSilent
           expr: |-
-            sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
-            and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
-            and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
           keep_firing_for: 10m
           labels:
             module: chats
@@ -436,16 +436,16 @@ spec:
             window: 10m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 10 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last 10 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 10 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the bot has not responded for 45m.
         - alert: BotSilent
           expr: |-
-            sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
-            and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
-            and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
           keep_firing_for: 10m
           labels:
             module: chats
@@ -453,16 +453,16 @@ spec:
             window: 45m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 45 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last 45 minutes, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 45 minutes, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the bot has not responded for 1d.
         - alert: BotSilent
           expr: |-
-            sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
-            and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
-            and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
           keep_firing_for: 10m
           labels:
             module: chats
@@ -470,14 +470,14 @@ spec:
             window: 1d
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last day, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages. To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last day, users started new chats with bot {{ $labels.bot }} on {{ $labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSilent{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no responses for 1 day, although users sent {{ $value | printf "%.0f" }} messages.'
         # Fires if the p90 response time in the last 10m is above 10s.
         - alert: BotAnswersSlow
           expr: |-
-            histogram_quantile(0.9, sum by (job, bot, channel, le) (increase(bot_response_seconds_bucket{sender="bot"}[10m]))) > 10
-            and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) >= 30
+            histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_response_seconds_bucket{sender="bot"}[10m]))) > 10
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) >= 30
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -485,7 +485,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses. To find out what the affected chats have in common, run: bot-exporter why BotAnswersSlow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ $value | humanizeDuration }} for about 10% of responses.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotAnswersSlow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 response time was {{ $value | humanizeDuration }} in the last 10 minutes (threshold 10 seconds).'
     - name: bot-chats.alerts.fallback
@@ -494,7 +494,7 @@ spec:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
         - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="fallback"}[3h]), "window", "3h", "", "")
@@ -508,7 +508,7 @@ spec:
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
         - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="fallback"}[3h]), "window", "3h", "", "")
@@ -522,7 +522,7 @@ spec:
         # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="fallback"}[3h]), "window", "3h", "", "")
@@ -536,7 +536,7 @@ spec:
         # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
         - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
               or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
@@ -550,7 +550,7 @@ spec:
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
         - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[20m]), "window", "20m", "", "")
               or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="fallback"}[3h]), "window", "3h", "", "")
@@ -574,14 +574,14 @@ spec:
             )
             unless (
               window:bot_baseline:observations{kpi="fallback",window=~"3d|7d"}
-              unless on (job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
             )
           labels:
             kpi: fallback
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -596,11 +596,11 @@ spec:
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
               / window:bot_baseline:observations{kpi="fallback"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.5)
-              and on (job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
+              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="fallback"} > 0.5)
+              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
             )
           labels:
             kpi: fallback
@@ -609,21 +609,21 @@ spec:
         # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) (
+              and on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:observations{kpi="fallback"} > 0
-                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
               )
-              unless on (job, bot, channel) (
+              unless on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:deviation{kpi="fallback"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"}
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="fallback"}))
                 )
                 / window:bot_baseline:observations{kpi="fallback"}
-                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9
+                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="fallback"}[7d])
+                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}
             )
@@ -636,22 +636,22 @@ spec:
             (1 - 1 / (window:bot_baseline:deviation{kpi="fallback"} > 1))
             * (window:bot_baseline:observed{kpi="fallback"} - window:bot_baseline:expected{kpi="fallback"})
             / window:bot_baseline:observations{kpi="fallback"}
-            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: fallback
         # Fires if the fallback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotFallbackRateHigh
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="fallback"} > 1
-              unless on (job, bot, channel, window) (
+              unless on (cluster, namespace, job, bot, channel, window) (
                 window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"}
-                unless on (job, bot, channel) window:bot_baseline:expected{kpi="fallback",window="1d"}
+                unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="fallback",window="1d"}
                 + window:bot_baseline:tolerance{kpi="fallback",window="1d"} / 2
                 >= 0.16 * window:bot_baseline:observations{kpi="fallback",window="1d"}
               )
               unless window:bot_baseline:explained_by_llm{kpi="fallback"}
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="fallback",alertname="BotFallbackRateHigh"}[1d]) == 1
             )
           for: 1m
@@ -662,25 +662,25 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="fallback"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="fallback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="fallback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="fallback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="fallback"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="fallback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="fallback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="fallback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The fallback rate, if it is above 20% in a window that has enough bot messages, unless very few chats cause it.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
-            sum by (job, bot, channel) (increase(bot_fallbacks_total[1h]))
-            / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
-            and sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
-            unless on (job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
+            unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
             < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
           labels:
             kpi: fallback
@@ -692,20 +692,20 @@ spec:
               + 4 * sqrt(window:bot_baseline:observed{kpi="fallback"} + 4)
             )
             / window:bot_baseline:observations{kpi="fallback"}
-            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
+            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
           labels:
             kpi: fallback
         # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is certainly below 15% or has stayed below the threshold for 7d.
         - alert: BotFallbackRateHigh
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="fallback"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}[1h])
-              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.1
+              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="learned"}[1h])
+              unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.1
               or ALERTS{alertname="BotFallbackRateHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="fallback"} > 0
-              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="fallback"} < 0.15
-              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="fallback"}[7d:10m])
+              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="fallback"} > 0
+              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="fallback"} < 0.15
+              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="fallback"}[7d:10m])
             )
           for: 10m
           keep_firing_for: 10m
@@ -715,16 +715,16 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user. To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(increase(bot_messages_total{job=%[1]q,bot=%[2]q,channel=%[3]q,sender="bot"}[1h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(increase(bot_fallbacks_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(increase(bot_messages_total{%[1]s,sender="bot"}[1h])) > 0` $bot) }} In the last hour, {{ with query (printf `sum(increase(bot_fallbacks_total{%[1]s}[1h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
     - name: bot-chats.alerts.abandonment
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
         - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
@@ -738,7 +738,7 @@ spec:
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
         - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
@@ -752,7 +752,7 @@ spec:
         # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
@@ -766,7 +766,7 @@ spec:
         # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
         - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
               or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
@@ -780,7 +780,7 @@ spec:
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
         - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m]), "window", "20m", "", "")
               or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h]), "window", "3h", "", "")
@@ -804,14 +804,14 @@ spec:
             )
             unless (
               window:bot_baseline:observations{kpi="abandonment",window=~"3d|7d"}
-              unless on (job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
             )
           labels:
             kpi: abandonment
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -826,11 +826,11 @@ spec:
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
               / window:bot_baseline:observations{kpi="abandonment"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.5)
-              and on (job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
+              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="abandonment"} > 0.5)
+              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
             )
           labels:
             kpi: abandonment
@@ -839,21 +839,21 @@ spec:
         # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) (
+              and on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:observations{kpi="abandonment"} > 0
-                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
               )
-              unless on (job, bot, channel) (
+              unless on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:deviation{kpi="abandonment"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"}
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="abandonment"}))
                 )
                 / window:bot_baseline:observations{kpi="abandonment"}
-                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9
+                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="abandonment"}[7d])
+                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}
             )
@@ -866,22 +866,22 @@ spec:
             (1 - 1 / (window:bot_baseline:deviation{kpi="abandonment"} > 1))
             * (window:bot_baseline:observed{kpi="abandonment"} - window:bot_baseline:expected{kpi="abandonment"})
             / window:bot_baseline:observations{kpi="abandonment"}
-            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: abandonment
         # Fires if the abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotChatsAbandoned
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="abandonment"} > 1
-              unless on (job, bot, channel, window) (
+              unless on (cluster, namespace, job, bot, channel, window) (
                 window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"}
-                unless on (job, bot, channel) window:bot_baseline:expected{kpi="abandonment",window="1d"}
+                unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="abandonment",window="1d"}
                 + window:bot_baseline:tolerance{kpi="abandonment",window="1d"} / 2
                 >= 0.24 * window:bot_baseline:observations{kpi="abandonment",window="1d"}
               )
               unless window:bot_baseline:explained_by_llm{kpi="abandonment"}
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="abandonment",alertname="BotChatsAbandoned"}[1d]) == 1
             )
           for: 1m
@@ -892,30 +892,30 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="abandonment"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="abandonment",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))
-              - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h] offset 1d))
-              or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h]))
+              - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h] offset 1d))
+              or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="abandonment",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="abandonment"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="abandonment"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="abandonment",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="abandonment"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="abandonment"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The abandonment rate, if it is above 30% in a window that has enough engaged chats.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
-            sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
-            / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) > 0.3
-            and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[90m]))
-            / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) > 0.3
-            and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) >= 15
-            and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) > 0.3
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[90m]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) > 0.3
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) >= 15
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60
           labels:
             kpi: abandonment
         # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -926,20 +926,20 @@ spec:
               + 4 * sqrt(window:bot_baseline:observed{kpi="abandonment"} + 4)
             )
             / window:bot_baseline:observations{kpi="abandonment"}
-            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
+            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
           labels:
             kpi: abandonment
         # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
         - alert: BotChatsAbandoned
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="abandonment"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}[6h])
-              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="8h"}[1h]) > 0.15
+              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="learned"}[6h])
+              unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="8h"}[1h]) > 0.15
               or ALERTS{alertname="BotChatsAbandoned",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="abandonment"} > 0
-              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
-              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="abandonment"}[7d:10m])
+              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="abandonment"} > 0
+              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="abandonment"} < 0.225
+              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="abandonment"}[7d:10m])
             )
           for: 15m
           keep_firing_for: 10m
@@ -950,18 +950,18 @@ spec:
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
-              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h]))
-              - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h] offset 1d))
-              or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="abandoned"}[6h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h]))
+              - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h] offset 1d))
+              or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome!="unengaged"}[6h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last 6 hours, {{ with query (printf `sum(increase(bot_chats_outcome_total{job=%[1]q,bot=%[2]q,channel=%[3]q,outcome="abandoned"}[6h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_outcome_total{%[1]s,outcome!="unengaged"}[6h])) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(increase(bot_chats_outcome_total{%[1]s,outcome="abandoned"}[6h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'
     - name: bot-segments.alerts.segment_outcome
       interval: 2m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
         - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (
+            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
               label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
@@ -975,7 +975,7 @@ spec:
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
         - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (
+            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
               label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
@@ -989,7 +989,7 @@ spec:
         # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (
+            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
               label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
@@ -1003,7 +1003,7 @@ spec:
         # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
         - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (
+            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
               or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
@@ -1017,7 +1017,7 @@ spec:
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
         - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, segment, outcome, window) (
+            sum by (cluster, namespace, job, bot, channel, segment, outcome, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m]), "window", "20m", "", "")
               or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h]), "window", "3h", "", "")
@@ -1044,14 +1044,14 @@ spec:
             )
             unless (
               window:bot_baseline:observations{kpi="segment_outcome",window=~"3d|7d"}
-              unless on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+              unless on (cluster, namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
             )
           labels:
             kpi: segment_outcome
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, segment, outcome, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, segment, outcome, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname=~"BotSegmentUnhealthy|BotHandoverRateHigh|BotChatsAbandoned",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -1065,14 +1065,14 @@ spec:
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel, segment, outcome) (
+            max by (cluster, namespace, job, bot, channel, segment, outcome) (
               (
                 window:bot_baseline:observed{kpi="segment_outcome"}
                 - window:bot_baseline:expected{kpi="segment_outcome"}
               )
               / window:bot_baseline:observations{kpi="segment_outcome"}
-              and topk by (job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.5)
-              and on (job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
+              and topk by (cluster, namespace, job, bot, channel, segment, outcome) (1, window:bot_baseline:deviation{kpi="segment_outcome"} > 0.5)
+              and on (cluster, namespace, job, bot, channel, segment, outcome) ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
             )
           labels:
             kpi: segment_outcome
@@ -1081,13 +1081,13 @@ spec:
         # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel, segment, outcome) (
+            max by (cluster, namespace, job, bot, channel, segment, outcome) (
               ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel, segment, outcome) (
+              and on (cluster, namespace, job, bot, channel, segment, outcome) (
                 window:bot_baseline:observations{kpi="segment_outcome"} > 0
-                and on (job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+                and on (cluster, namespace, job, bot, channel, segment, outcome) avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
               )
-              unless on (job, bot, channel, segment, outcome) (
+              unless on (cluster, namespace, job, bot, channel, segment, outcome) (
                 window:bot_baseline:deviation{kpi="segment_outcome"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="segment_outcome"}
@@ -1095,8 +1095,8 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="segment_outcome"}))
                 )
                 / window:bot_baseline:observations{kpi="segment_outcome"}
-                < on (job, bot, channel, segment, outcome) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
-                and on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9
+                < on (cluster, namespace, job, bot, channel, segment, outcome) group_left () avg_over_time(kpi:bot_incident:size{kpi="segment_outcome"}[7d])
+                and on (cluster, namespace, job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotSegmentUnhealthy",alertstate="firing",baseline="learned"}
             )
@@ -1112,17 +1112,17 @@ spec:
               - window:bot_baseline:expected{kpi="segment_outcome"}
             )
             / window:bot_baseline:observations{kpi="segment_outcome"}
-            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: segment_outcome
         # Fires if a segment's escalation or abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotSegmentUnhealthy
           expr: |-
-            group by (job, bot, channel, segment, outcome) (
+            group by (cluster, namespace, job, bot, channel, segment, outcome) (
               window:bot_baseline:deviation{kpi="segment_outcome"} > 1.3
               unless window:bot_baseline:explained_by_llm{kpi="segment_outcome"}
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
-              unless on (job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname=~"BotHandoverRateHigh|BotChatsAbandoned",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, segment, outcome, window) window:bot_alert:fired_ratio{kpi="segment_outcome",alertname="BotSegmentUnhealthy",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="segment_outcome",alertname="BotSegmentUnhealthy"}[1d]) == 1
             )
           for: 1m
@@ -1133,24 +1133,24 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual. To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+              http://localhost:3000/d/bot-segments?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&var-segment={{ $labels.segment | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"}
+              and (window:bot_baseline:deviation{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome",window="1d"} > 0` $bot $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotSegmentUnhealthy{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.segment }} --segment={{ $labels.segment }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
             summary: |-
-              Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,kpi="segment_outcome",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,segment=%[4]q,outcome=%[5]q,window=%[6]q,kpi="segment_outcome"}` $labels.job $labels.bot $labels.channel $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Segment {{ $labels.segment }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"}
+              and (window:bot_baseline:deviation{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,segment=%[2]q,outcome=%[3]q,kpi="segment_outcome",window="1d"} > 0` $bot $labels.segment $labels.outcome) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,segment=%[2]q,outcome=%[3]q,window=%[4]q,kpi="segment_outcome"}` $bot $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats {{ if eq $labels.outcome "abandoned" }}were abandoned{{ else }}had a handover{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,segment=%[2]q,outcome=%[3]q,window=%[4]q,kpi="segment_outcome"}` $bot $labels.segment $labels.outcome $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-feedback.alerts.negative_feedback
       interval: 1m
       rules:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
         - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -1164,7 +1164,7 @@ spec:
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
         - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -1178,7 +1178,7 @@ spec:
         # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -1192,7 +1192,7 @@ spec:
         # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
         - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
               or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -1206,7 +1206,7 @@ spec:
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
         - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
               or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -1233,14 +1233,14 @@ spec:
             )
             unless (
               window:bot_baseline:observations{kpi="negative_feedback",window=~"3d|7d"}
-              unless on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
             )
           labels:
             kpi: negative_feedback
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -1255,14 +1255,14 @@ spec:
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               (
                 window:bot_baseline:observed{kpi="negative_feedback"}
                 - window:bot_baseline:expected{kpi="negative_feedback"}
               )
               / window:bot_baseline:observations{kpi="negative_feedback"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.5)
-              and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.5)
+              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
             )
           labels:
             kpi: negative_feedback
@@ -1271,13 +1271,13 @@ spec:
         # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) (
+              and on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:observations{kpi="negative_feedback"} > 0
-                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
               )
-              unless on (job, bot, channel) (
+              unless on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:deviation{kpi="negative_feedback"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="negative_feedback"}
@@ -1285,8 +1285,8 @@ spec:
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="negative_feedback"}))
                 )
                 / window:bot_baseline:observations{kpi="negative_feedback"}
-                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
+                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
             )
@@ -1302,22 +1302,22 @@ spec:
               - window:bot_baseline:expected{kpi="negative_feedback"}
             )
             / window:bot_baseline:observations{kpi="negative_feedback"}
-            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: negative_feedback
         # Fires if the negative feedback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotNegativeFeedbackHigh
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="negative_feedback"} > 1
-              unless on (job, bot, channel, window) (
+              unless on (cluster, namespace, job, bot, channel, window) (
                 window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
-                unless on (job, bot, channel) window:bot_baseline:expected{kpi="negative_feedback",window="1d"}
+                unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="negative_feedback",window="1d"}
                 + window:bot_baseline:tolerance{kpi="negative_feedback",window="1d"} / 2
                 >= 0.32 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
               )
               unless window:bot_baseline:explained_by_llm{kpi="negative_feedback"}
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1
             )
           for: 1m
@@ -1328,28 +1328,28 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+              http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="negative_feedback"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="negative_feedback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="negative_feedback"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="negative_feedback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings, unless very few chats cause it.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
-            sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
-            / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
-            unless sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[6h]))
-            / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
-            and sum by (job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
-            and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
-            unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
+            sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
+            / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
+            unless sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[6h]))
+            / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
+            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
+            and sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
+            unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
             < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
           labels:
             kpi: negative_feedback
@@ -1361,20 +1361,20 @@ spec:
               + 4 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 4)
             )
             / window:bot_baseline:observations{kpi="negative_feedback"}
-            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
+            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
           labels:
             kpi: negative_feedback
         # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is certainly below 30% or has stayed below the threshold for 7d.
         - alert: BotNegativeFeedbackHigh
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}[1d])
-              unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.2
+              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}[1d])
+              unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.2
               or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
-              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
-              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}[7d:10m])
+              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
+              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
+              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}[7d:10m])
             )
           for: 30m
           keep_firing_for: 10m
@@ -1384,34 +1384,34 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(delta(bot_feedback_ratings{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(delta(bot_feedback_ratings{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(delta(bot_feedback_ratings{%[1]s,rating=~"positive|negative"}[1d])) > 0` $bot) }} In the last day, {{ with query (printf `sum(delta(bot_feedback_ratings{%[1]s,rating="negative"}[1d]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'
     - name: bot-satisfaction.alerts
       interval: 1m
       rules:
         # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
         - alert: BotCSATLow
           expr: |-
-            sum by (job, bot, channel) (increase(bot_csat_score_sum[7d]))
-            / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d]))
+            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
             and (
-              sum by (job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
-              or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-              / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
-              + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5
+              sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
+              or sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+              / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+              + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5
             )
-            unless on (job, bot, channel) (
+            unless on (cluster, namespace, job, bot, channel) (
               count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
               or count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
-              unless on (job, bot, channel) sum by (job, bot, channel) (increase(bot_csat_score_sum[1d:1h]))
-              / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d:1h])) >= 1)
-              + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[1d:1h]))) < 3.5
+              unless on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[1d:1h]))
+              / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d:1h])) >= 1)
+              + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d:1h]))) < 3.5
             )
-            or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-            / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
-            < 3.5 + clamp(3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))), 0.05, 0.3)
-            and on (job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
+            or sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+            < 3.5 + clamp(3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h]))), 0.05, 0.3)
+            and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -1419,17 +1419,17 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
         # Fires if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before.
         - alert: BotCSATDropped
           expr: |-
-            sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
-            / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
-            - sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-            / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
-            unless sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
+            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
+            - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -1437,18 +1437,18 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating fell by {{ $value | printf "%.2f" }} points (threshold 0.4).'
         # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
         - alert: BotCSATResponseCollapsed
           expr: |-
-            sum by (job, bot, channel) (increase(bot_csat_score_count[1d]))
-            / sum by (job, bot, channel) (increase(bot_csat_offered_total[1d]))
-            < 0.5 * sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
-            / sum by (job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
-            and sum by (job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
-            and sum by (job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d]))
+            < 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -1456,7 +1456,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken. To find out what the affected chats have in common, run: bot-exporter why BotCSATResponseCollapsed{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATResponseCollapsed{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
     - name: bot-satisfaction.alerts.csat
@@ -1465,7 +1465,7 @@ spec:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
         - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observations_total{kpi="csat"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -1479,7 +1479,7 @@ spec:
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
         - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observed_total{kpi="csat"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -1493,7 +1493,7 @@ spec:
         # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_expected_total{kpi="csat"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -1507,7 +1507,7 @@ spec:
         # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
         - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[20m]), "window", "20m", "", "")
               or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -1521,7 +1521,7 @@ spec:
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
         - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[20m]), "window", "20m", "", "")
               or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -1540,14 +1540,14 @@ spec:
             / (5 + sqrt(4 ^ 2 * window:bot_baseline:variance{kpi="csat"} + window:bot_baseline:tolerance{kpi="csat"} ^ 2))
             unless (
               window:bot_baseline:observations{kpi="csat",window=~"3d|7d"}
-              unless on (job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
             )
           labels:
             kpi: csat
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -1562,11 +1562,11 @@ spec:
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
               / window:bot_baseline:observations{kpi="csat"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.5)
-              and on (job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.5)
+              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
             )
           labels:
             kpi: csat
@@ -1575,18 +1575,18 @@ spec:
         # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) (window:bot_baseline:observations{kpi="csat"} > 0 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d]))
-              unless on (job, bot, channel) (
+              and on (cluster, namespace, job, bot, channel) (window:bot_baseline:observations{kpi="csat"} > 0 and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d]))
+              unless on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:deviation{kpi="csat"} < 0.5
                 and (
                   window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="csat"}))
                 )
                 / window:bot_baseline:observations{kpi="csat"}
-                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
+                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
+                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
             )
@@ -1599,15 +1599,15 @@ spec:
             (1 - 1 / (window:bot_baseline:deviation{kpi="csat"} > 1))
             * (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
             / window:bot_baseline:observations{kpi="csat"} / 4
-            < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+            < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: csat
         # Fires if the average CSAT rating is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
         - alert: BotCSATDropped
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="csat"} > 1 unless window:bot_baseline:explained_by_llm{kpi="csat"}
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1
             )
           for: 1m
@@ -1618,19 +1618,19 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+              http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="csat"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="csat"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="csat"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="csat",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
-              / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
-              / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="csat"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="csat"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="csat"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="csat",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="csat"}
+              / window:bot_baseline:observations{%[1]s,window=%[2]q,kpi="csat"}` $bot $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="csat"}
+              / window:bot_baseline:observations{%[1]s,window=%[2]q,kpi="csat"}` $bot $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
     - name: bot-traffic.alerts
       interval: 1m
       rules:
@@ -1638,24 +1638,24 @@ spec:
         - alert: BotTrafficStopped
           expr: |-
             (
-              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
-              and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 1500
-              or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 500
-              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 1500
+              min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
+              and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 1500
+              or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 500
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 1500
             )
             unless (
-              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 250
-              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 8m)) < 500
+              min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 250
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 8m)) < 500
             )
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
-            unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
-            > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 6m)
-            and on (job) bot_exporter_ready == 1
-            and on (job) bot_exporter_ready offset 6m == 1
-            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
-            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"})
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[18m])) > 0
-            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+            > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 6m)
+            and on (cluster, namespace, job) bot_exporter_ready == 1
+            and on (cluster, namespace, job) bot_exporter_ready offset 6m == 1
+            unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
+            or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"})
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[18m])) > 0
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1664,31 +1664,31 @@ spec:
             window: 8m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
             (
-              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
-              and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 150
-              or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 50
-              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 150
+              min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
+              and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 150
+              or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 50
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 150
             )
             unless (
-              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 25
-              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 50m)) < 50
+              min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 25
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 50m)) < 50
             )
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
-            unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
-            > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 48m)
-            and on (job) bot_exporter_ready == 1
-            and on (job) bot_exporter_ready offset 48m == 1
-            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
-            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"})
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h])) > 0
-            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+            > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 48m)
+            and on (cluster, namespace, job) bot_exporter_ready == 1
+            and on (cluster, namespace, job) bot_exporter_ready offset 48m == 1
+            unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
+            or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"})
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h])) > 0
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1697,26 +1697,26 @@ spec:
             window: 50m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
             (
-              min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 15
-              or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 15
-              and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 15
+              min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 15
+              or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 15
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 15
             )
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
-            unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
-            > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 178m)
-            and on (job) bot_exporter_ready == 1
-            and on (job) bot_exporter_ready offset 178m == 1
-            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
-            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"})
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[70m])) > 0
-            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+            > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 178m)
+            and on (cluster, namespace, job) bot_exporter_ready == 1
+            and on (cluster, namespace, job) bot_exporter_ready offset 178m == 1
+            unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
+            or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"})
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[70m])) > 0
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1725,7 +1725,7 @@ spec:
             window: 3h
           annotations:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
@@ -1733,19 +1733,19 @@ spec:
           expr: |-
             count_over_time(
               (
-                sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
-                unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0
               )[5d:1d]
             ) >= 3
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[3d])) > 0
-            unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
-            > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 4318m)
-            and on (job) bot_exporter_ready == 1
-            and on (job) bot_exporter_ready offset 4318m == 1
-            unless on (job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
-            or group by (job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"})
-            unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[70m])) > 0
-            and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[3d])) > 0
+            unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+            > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 4318m)
+            and on (cluster, namespace, job) bot_exporter_ready == 1
+            and on (cluster, namespace, job) bot_exporter_ready offset 4318m == 1
+            unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
+            or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"})
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[70m])) > 0
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
           for: 1m
           keep_firing_for: 10m
           labels:
@@ -1754,7 +1754,7 @@ spec:
             window: 3d
           annotations:
             dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter. To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more{{ if gt $value 1.0 }}, although it got messages on {{ $value }} of the same weekdays a week earlier{{ end }}.'
     - name: bot-llm.alerts.llm_errors
@@ -1763,7 +1763,7 @@ spec:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
         - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
@@ -1777,7 +1777,7 @@ spec:
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
         - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
@@ -1791,7 +1791,7 @@ spec:
         # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
@@ -1805,7 +1805,7 @@ spec:
         # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
         - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
               or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
@@ -1819,7 +1819,7 @@ spec:
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
         - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, window) (
+            sum by (cluster, namespace, job, bot, channel, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m]), "window", "20m", "", "")
               or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h]), "window", "3h", "", "")
@@ -1843,14 +1843,14 @@ spec:
             )
             unless (
               window:bot_baseline:observations{kpi="llm_errors",window=~"3d|7d"}
-              unless on (job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
+              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
             )
           labels:
             kpi: llm_errors
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -1865,11 +1865,11 @@ spec:
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
               / window:bot_baseline:observations{kpi="llm_errors"}
-              and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="llm_errors"} > 0.5)
-              and on (job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
+              and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="llm_errors"} > 0.5)
+              and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
             )
           labels:
             kpi: llm_errors
@@ -1878,21 +1878,21 @@ spec:
         # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel) (
+            max by (cluster, namespace, job, bot, channel) (
               ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel) (
+              and on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:observations{kpi="llm_errors"} > 0
-                and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+                and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
               )
-              unless on (job, bot, channel) (
+              unless on (cluster, namespace, job, bot, channel) (
                 window:bot_baseline:deviation{kpi="llm_errors"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"}
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="llm_errors"}))
                 )
                 / window:bot_baseline:observations{kpi="llm_errors"}
-                < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
-                and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9
+                < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="llm_errors"}[7d])
+                and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}
             )
@@ -1902,9 +1902,9 @@ spec:
         # The rise in other rates that reported LLM errors explain, which is 2 times their own rise. Other alerts read this series.
         - record: window:bot_llm_errors:impact
           expr: |-
-            2 * sum by (job, bot, window) (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
-            / (sum by (job, bot, window) (window:bot_baseline:observations{kpi="llm_errors"}) > 0)
-            and on (job, bot) (
+            2 * sum by (cluster, namespace, job, bot, window) (window:bot_baseline:observed{kpi="llm_errors"} - window:bot_baseline:expected{kpi="llm_errors"})
+            / (sum by (cluster, namespace, job, bot, window) (window:bot_baseline:observations{kpi="llm_errors"}) > 0)
+            and on (cluster, namespace, job, bot) (
               window:bot_alert:fired_ratio{kpi="llm_errors",window="7d",severity!="info"}
               or ALERTS{alertname="BotModelErrorsHigh",severity!="info"}
             )
@@ -1913,15 +1913,15 @@ spec:
         # Fires if the LLM error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
         - alert: BotModelErrorsHigh
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="llm_errors"} > 1
-              unless on (job, bot, channel, window) (
+              unless on (cluster, namespace, job, bot, channel, window) (
                 window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"}
-                unless on (job, bot, channel) window:bot_baseline:expected{kpi="llm_errors",window="1d"}
+                unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="llm_errors",window="1d"}
                 + window:bot_baseline:tolerance{kpi="llm_errors",window="1d"} / 2
                 >= 0.08 * window:bot_baseline:observations{kpi="llm_errors",window="1d"}
               )
-              unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="llm_errors",alertname="BotModelErrorsHigh"}[1d]) == 1
             )
           for: 1m
@@ -1932,38 +1932,38 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="llm_errors"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="llm_errors",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))
-              - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h] offset 1d))
-              or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))
+              - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d))
+              or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h]))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
             summary: |-
-              Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="llm_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="llm_errors"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="llm_errors"}
+              and (window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,kpi="llm_errors",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="llm_errors"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="llm_errors"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The LLM error rate, if it is above 10% in a window that has enough LLM calls.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
-            sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-            / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) > 0.1
-            and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50
-            or sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
-            / sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) > 0.1
-            and sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
-            / sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
-            and sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) >= 12.5
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) > 0.1
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50
+            or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) > 0.1
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[90m])) >= 12.5
             unless (
-              sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-              / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
-              and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5
+              sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+              / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5
             )
-            and sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
           labels:
             kpi: llm_errors
         # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -1974,19 +1974,19 @@ spec:
               + 4 * sqrt(window:bot_baseline:observed{kpi="llm_errors"} + 4)
             )
             / window:bot_baseline:observations{kpi="llm_errors"}
-            and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
+            and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
           labels:
             kpi: llm_errors
         # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is certainly below 7.5% or has stayed below the threshold for 7d.
         - alert: BotModelErrorsHigh
           expr: |-
-            group by (job, bot, channel) (
+            group by (cluster, namespace, job, bot, channel) (
               kpi:bot_rate:above_default_threshold{kpi="llm_errors"}
-              unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
+              unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="learned"}[6h])
               or ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel) window:bot_baseline:observations{kpi="llm_errors"} > 0
-              unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
-              and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="llm_errors"}[7d:10m])
+              and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="llm_errors"} > 0
+              unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="llm_errors"} < 0.075
+              and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="llm_errors"}[7d:10m])
             )
           for: 5m
           keep_firing_for: 10m
@@ -1996,29 +1996,29 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[15m]))
-              / sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m])) > 0.1
-              and sum by (job, bot, channel) (increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m])) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))
+              / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{%[1]s}[15m])) > 0.1
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{%[1]s}[15m])) >= 50` $bot) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              A high percentage of the bot's LLM calls fail.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m]))
-              - (sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m] offset 1d))
-              or 0 * sum by (model) (increase(bot_llm_calls_total{bot=%[1]q,channel=%[2]q,error!=""}[15m]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              A high percentage of the bot's LLM calls fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))
+              - (sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d))
+              or 0 * sum by (model) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate rose above 10%.{{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[15m])) > 0` $labels.job $labels.bot $labels.channel) }} In the last 15 minutes, {{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[15m]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}{{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[6h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last 6 hours, {{ with query (printf `sum(increase(bot_llm_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,error!=""}[6h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate rose above 10%.{{ with query (printf `sum(increase(bot_llm_calls_total{%[1]s}[15m])) > 0` $bot) }} In the last 15 minutes, {{ with query (printf `sum(increase(bot_llm_calls_total{%[1]s,error!=""}[15m]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}{{ with query (printf `sum(increase(bot_llm_calls_total{%[1]s}[6h])) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(increase(bot_llm_calls_total{%[1]s,error!=""}[6h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}'
     - name: bot-llm.alerts
       interval: 1m
       rules:
         # Fires if the LLM cost in the last 1d is unusually high.
         - alert: BotModelCostHigh
           expr: |-
-            sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
-            > 2 * sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
-            and sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
-            > 2 * (sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
-            / on (bot, channel, job) group_left () ((sum by (job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
-            or 0 * sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) + 7) > 0)) + 5
-            and on (job, bot, channel) sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
+            sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
+            > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
+            and sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
+            > 2 * (sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
+            / on (bot, channel, cluster, job, namespace) group_left () ((sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
+            or 0 * sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) + 7) > 0)) + 5
+            and on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
           for: 30m
           keep_firing_for: 10m
           labels:
@@ -2027,9 +2027,9 @@ spec:
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
-              The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_cost_total{bot=%[1]q,channel=%[2]q}[1d]))
-              - (sum by (model) (increase(bot_llm_cost_total{bot=%[1]q,channel=%[2]q}[1d] offset 1d))
-              or 0 * sum by (model) (increase(bot_llm_cost_total{bot=%[1]q,channel=%[2]q}[1d]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelCostHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+              The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d]))
+              - (sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d))
+              or 0 * sum by (model) (increase(bot_llm_cost_total{%[1]s}[1d]))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelCostHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: LLM calls cost {{ $value | printf "%.2f" }} {{ $labels.currency }} in the last day, more than 2 times the usual cost.'
     - name: bot-tools.alerts.tool_errors
@@ -2038,7 +2038,7 @@ spec:
         # The sample size in each window. Short windows suit busy bots, and long windows small bots.
         - record: window:bot_baseline:observations
           expr: |-
-            sum by (job, bot, channel, tool, window) (
+            sum by (cluster, namespace, job, bot, channel, tool, window) (
               label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observations_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
@@ -2052,7 +2052,7 @@ spec:
         # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
         - record: window:bot_baseline:observed
           expr: |-
-            sum by (job, bot, channel, tool, window) (
+            sum by (cluster, namespace, job, bot, channel, tool, window) (
               label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
@@ -2066,7 +2066,7 @@ spec:
         # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
         - record: window:bot_baseline:expected
           expr: |-
-            sum by (job, bot, channel, tool, window) (
+            sum by (cluster, namespace, job, bot, channel, tool, window) (
               label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_expected_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
@@ -2080,7 +2080,7 @@ spec:
         # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
         - record: window:bot_baseline:variance
           expr: |-
-            sum by (job, bot, channel, tool, window) (
+            sum by (cluster, namespace, job, bot, channel, tool, window) (
               label_replace(1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
               or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
@@ -2094,7 +2094,7 @@ spec:
         # How much worse the total is on an ordinary bad day. Such days even out in long windows.
         - record: window:bot_baseline:tolerance
           expr: |-
-            sum by (job, bot, channel, tool, window) (
+            sum by (cluster, namespace, job, bot, channel, tool, window) (
               label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m]), "window", "20m", "", "")
               or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h]), "window", "1h", "", "")
               or label_replace(increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h]), "window", "3h", "", "")
@@ -2118,14 +2118,14 @@ spec:
             )
             unless (
               window:bot_baseline:observations{kpi="tool_errors",window=~"3d|7d"}
-              unless on (job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
+              unless on (cluster, namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
             )
           labels:
             kpi: tool_errors
         # The share of each window in which an alert was firing. A window without the alert has no series.
         - record: window:bot_alert:fired_ratio
           expr: |-
-            max by (job, bot, channel, tool, alertname, baseline, severity, window) (
+            max by (cluster, namespace, job, bot, channel, tool, alertname, baseline, severity, window) (
               label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
               or label_replace(count_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -2140,11 +2140,11 @@ spec:
         # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
         - record: kpi:bot_incident:size
           expr: |-
-            max by (job, bot, channel, tool) (
+            max by (cluster, namespace, job, bot, channel, tool) (
               (window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"})
               / window:bot_baseline:observations{kpi="tool_errors"}
-              and topk by (job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.5)
-              and on (job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
+              and topk by (cluster, namespace, job, bot, channel, tool) (1, window:bot_baseline:deviation{kpi="tool_errors"} > 0.5)
+              and on (cluster, namespace, job, bot, channel, tool) ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
             )
           labels:
             kpi: tool_errors
@@ -2153,21 +2153,21 @@ spec:
         # The last line supplies the 0.
         - record: kpi:bot_incident:ongoing
           expr: |-
-            max by (job, bot, channel, tool) (
+            max by (cluster, namespace, job, bot, channel, tool) (
               ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
-              and on (job, bot, channel, tool) (
+              and on (cluster, namespace, job, bot, channel, tool) (
                 window:bot_baseline:observations{kpi="tool_errors"} > 0
-                and on (job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+                and on (cluster, namespace, job, bot, channel, tool) avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
               )
-              unless on (job, bot, channel, tool) (
+              unless on (cluster, namespace, job, bot, channel, tool) (
                 window:bot_baseline:deviation{kpi="tool_errors"} < 0.5
                 and (
                   window:bot_baseline:observed{kpi="tool_errors"} - window:bot_baseline:expected{kpi="tool_errors"}
                   + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="tool_errors"}))
                 )
                 / window:bot_baseline:observations{kpi="tool_errors"}
-                < on (job, bot, channel, tool) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
-                and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9
+                < on (cluster, namespace, job, bot, channel, tool) group_left () avg_over_time(kpi:bot_incident:size{kpi="tool_errors"}[7d])
+                and on (cluster, namespace, job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"} > 0.9
               )
               or 0 * ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}
             )
@@ -2177,15 +2177,15 @@ spec:
         # Fires if the tool error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
         - alert: BotToolErrorsHigh
           expr: |-
-            group by (job, bot, channel, tool) (
+            group by (cluster, namespace, job, bot, channel, tool) (
               window:bot_baseline:deviation{kpi="tool_errors"} > 1
-              unless on (job, bot, channel, tool, window) (
+              unless on (cluster, namespace, job, bot, channel, tool, window) (
                 window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"}
-                unless on (job, bot, channel, tool) window:bot_baseline:expected{kpi="tool_errors",window="1d"}
+                unless on (cluster, namespace, job, bot, channel, tool) window:bot_baseline:expected{kpi="tool_errors",window="1d"}
                 + window:bot_baseline:tolerance{kpi="tool_errors",window="1d"} / 2
                 >= 0.16 * window:bot_baseline:observations{kpi="tool_errors",window="1d"}
               )
-              unless on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"}
+              unless on (cluster, namespace, job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="learned"}
               or last_over_time(kpi:bot_incident:ongoing{kpi="tool_errors",alertname="BotToolErrorsHigh"}[1d]) == 1
             )
           for: 1m
@@ -2196,24 +2196,24 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-            description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,tool=%[2]q,kpi="tool_errors"}
+              and (window:bot_baseline:deviation{%[1]s,tool=%[2]q,kpi="tool_errors"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,tool=%[2]q,kpi="tool_errors"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,tool=%[2]q,kpi="tool_errors",window="1d"} > 0` $bot $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            description: 'A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
             summary: |-
-              Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"}
-              and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 1
-              or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors"} > 0.5)))
-              or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,kpi="tool_errors",window="1d"} > 0` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,window=%[5]q,kpi="tool_errors"}` $labels.job $labels.bot $labels.channel $labels.tool $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+              {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,tool=%[2]q,kpi="tool_errors"}
+              and (window:bot_baseline:deviation{%[1]s,tool=%[2]q,kpi="tool_errors"} > 1
+              or topk(1, window:bot_baseline:deviation{%[1]s,tool=%[2]q,kpi="tool_errors"} > 0.5)))
+              or on () window:bot_baseline:observations{%[1]s,tool=%[2]q,kpi="tool_errors",window="1d"} > 0` $bot $labels.tool) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,tool=%[2]q,window=%[3]q,kpi="tool_errors"}` $bot $labels.tool $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,tool=%[2]q,window=%[3]q,kpi="tool_errors"}` $bot $labels.tool $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
         # The tool error rate, if it is above 20% in a window that has enough calls to the tool.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
-            sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
-            / sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) > 0.2
-            and sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40
+            sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
+            / sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) > 0.2
+            and sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40
           labels:
             kpi: tool_errors
         # The highest plausible rate in each window since the fixed threshold began to fire.
@@ -2224,19 +2224,19 @@ spec:
               + 4 * sqrt(window:bot_baseline:observed{kpi="tool_errors"} + 4)
             )
             / window:bot_baseline:observations{kpi="tool_errors"}
-            and on (job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
+            and on (cluster, namespace, job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
           labels:
             kpi: tool_errors
         # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is certainly below 15% or has stayed below the threshold for 7d.
         - alert: BotToolErrorsHigh
           expr: |-
-            group by (job, bot, channel, tool) (
+            group by (cluster, namespace, job, bot, channel, tool) (
               kpi:bot_rate:above_default_threshold{kpi="tool_errors"}
-              unless on (job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
+              unless on (cluster, namespace, job, bot, channel, tool) present_over_time(ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="learned"}[1h])
               or ALERTS{alertname="BotToolErrorsHigh",alertstate="firing",baseline="fixed"}
-              and on (job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors"} > 0
-              unless on (job, bot, channel, tool) window:bot_rate:upper_bound{kpi="tool_errors"} < 0.15
-              and on (job, bot, channel, tool) present_over_time(kpi:bot_rate:above_default_threshold{kpi="tool_errors"}[7d:10m])
+              and on (cluster, namespace, job, bot, channel, tool) window:bot_baseline:observations{kpi="tool_errors"} > 0
+              unless on (cluster, namespace, job, bot, channel, tool) window:bot_rate:upper_bound{kpi="tool_errors"} < 0.15
+              and on (cluster, namespace, job, bot, channel, tool) present_over_time(kpi:bot_rate:above_default_threshold{kpi="tool_errors"}[7d:10m])
             )
           for: 10m
           keep_firing_for: 10m
@@ -2246,24 +2246,24 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'A high percentage of the calls to one tool fail. To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'A high percentage of the calls to one tool fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: 'Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate rose above 20%.{{ with query (printf `sum(increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q}[1h])) > 0` $labels.job $labels.bot $labels.channel $labels.tool) }} In the last hour, {{ with query (printf `sum(increase(bot_tool_calls_total{job=%[1]q,bot=%[2]q,channel=%[3]q,tool=%[4]q,error!=""}[1h]))` $labels.job $labels.bot $labels.channel $labels.tool) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate rose above 20%.{{ with query (printf `sum(increase(bot_tool_calls_total{%[1]s,tool=%[2]q}[1h])) > 0` $bot $labels.tool) }} In the last hour, {{ with query (printf `sum(increase(bot_tool_calls_total{%[1]s,tool=%[2]q,error!=""}[1h]))` $bot $labels.tool) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed.{{ end }}'
     - name: bot-quality.alerts
       interval: 1m
       rules:
         # Fires if the guardrail block rate in the last 1h is unusually high.
         - alert: BotBlocksAboveLastWeek
           expr: |-
-            sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-            / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
-            > 2 * (sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
-            or 0 * sum by (job, bot, channel) (bot_guardrail_checks_total))
-            / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
-            unless 12 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
-            < sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-            and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100
-            and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
+            > 2 * (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+            or 0 * sum by (cluster, namespace, job, bot, channel) (bot_guardrail_checks_total))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
+            unless 12 * sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
+            < sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100
           for: 15m
           keep_firing_for: 10m
           labels:
@@ -2272,35 +2272,35 @@ spec:
             window: last week
           annotations:
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points. To find out what the affected chats have in common, run: bot-exporter why BotBlocksAboveLastWeek{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotBlocksAboveLastWeek{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
         # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
         - alert: BotEvaluationScoreDropped
           expr: |-
-            sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-            / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
+            sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
+            / sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
             and (
               abs(
-                sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-                / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-                - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
-                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50)
+                sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
+                / sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
+                - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
+                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50)
               )
-              > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
-              or sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-              - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[4d:1h]))
-              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[4d:1h])) >= 50) > 0.1
-              and sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-              - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
-              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 50) > 0.1
-              or sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-              - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
-              / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 1) > 0.05
-              and on (job, bot, channel, evaluator) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+              > sqrt(0.01 + 3.5 / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
+              or sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+              / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+              - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[4d:1h]))
+              / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[4d:1h])) >= 50) > 0.1
+              and sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+              / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+              - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
+              / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 50) > 0.1
+              or sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+              / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+              - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
+              / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 1) > 0.05
+              and on (cluster, namespace, job, bot, channel, evaluator) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
             )
           for: 1h
           keep_firing_for: 10m
@@ -2309,7 +2309,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: 'The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently. To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            description: 'The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} changed by more than 0.1, to {{ $value | printf "%.2f" }}.'
     - name: bot-stream.alerts
@@ -2318,8 +2318,8 @@ spec:
         # Fires if the p90 event delay in the last 15m is above 15m.
         - alert: BotEventsLate
           expr: |-
-            histogram_quantile(0.9, sum by (job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
-            and sum by (job, bot, channel) (increase(bot_event_delay_seconds_count[15m])) >= 20
+            histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_event_delay_seconds_count[15m])) >= 20
           for: 30m
           keep_firing_for: 10m
           labels:
@@ -2327,14 +2327,14 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.
+            description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
         # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
         - alert: BotEventsAllRejected
           expr: |-
-            sum by (job) (increase(bot_events_rejected_total[10m])) > 20
-            unless sum by (job) (increase(bot_events_total[10m])) > 0
+            sum by (cluster, namespace, job) (increase(bot_events_rejected_total[10m])) > 20
+            unless sum by (cluster, namespace, job) (increase(bot_events_total[10m])) > 0
           for: 10m
           keep_firing_for: 10m
           labels:
@@ -2342,16 +2342,16 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
+            description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
             summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
         # Fires if the rejection rate in the last 30m is above 10%.
         - alert: BotEventsRejectedHigh
           expr: |-
-            sum by (job, kind) (increase(bot_events_rejected_total[30m]))
-            / (sum by (job, kind) (increase(bot_events_total[30m]))
-            + sum by (job, kind) (increase(bot_events_rejected_total[30m]))) > 0.1
-            and sum by (job, kind) (increase(bot_events_rejected_total[30m])) >= 10
+            sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+            / (sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
+            + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))) > 0.1
+            and sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10
           for: 5m
           labels:
             module: exporter
@@ -2359,40 +2359,40 @@ spec:
             window: 30m
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.
+            description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
             summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
         # Fires if the number of messages lost in the last 1h is above 100.
         - alert: BotEventsLost
-          expr: sum by (job) (increase(bot_events_lost_total[1h])) > 100
+          expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 100
           labels:
             module: exporter
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
+            description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
         # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
         - alert: BotEventsLost
-          expr: sum by (job) (increase(bot_events_lost_total[1h])) > 0 <= 100
+          expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 0 <= 100
           labels:
             module: exporter
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
+            description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
             summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
         # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
         - alert: BotSeriesNearLimit
-          expr: sum by (job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
+          expr: sum by (cluster, namespace, job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
           labels:
             module: exporter
             severity: info
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.
+            description: The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'
     - name: bot-exporter.rules
@@ -2408,8 +2408,8 @@ spec:
         # Fires if none of a job's exporters could be scraped for most of the last 10m.
         - alert: BotExporterDown
           expr: |-
-            group by (job) (last_over_time(bot_exporter_ready[1d] offset 10m))
-            unless count_over_time(group by (job) (bot_exporter_ready)[10m:1m]) > 3
+            group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d] offset 10m))
+            unless count_over_time(group by (cluster, namespace, job) (bot_exporter_ready)[10m:1m]) > 3
             or absent(last_over_time(bot_exporter_ready[1d]))
           for: 5m
           labels:
@@ -2417,36 +2417,36 @@ spec:
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.
+            description: Prometheus is getting no metrics from any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
             summary: 'Prometheus cannot scrape any exporter{{ if index $labels "job" }} of job {{ index $labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
         # Fires if none of a job's exporters is ready.
         - alert: BotExporterNotReady
-          expr: max by (job, partition) (max_over_time(bot_exporter_ready[5m])) == 0
+          expr: max by (cluster, namespace, job, partition) (max_over_time(bot_exporter_ready[5m])) == 0
           for: 10m
           labels:
             module: exporter
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.
+            description: Every exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
             summary: 'No exporter of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
         # Fires if none of a job's standalone receivers could be scraped for most of the last 10m.
         - alert: BotReceiverDown
           expr: |-
-            group by (job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
-            unless count_over_time(group by (job) (bot_exporter_receive_events_total)[10m:1m]) > 3
-            unless group by (job) (last_over_time(bot_exporter_ready[1d]))
-            or sum by (job) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m])) > 0
-            unless sum by (job) (increase(bot_exporter_receive_events_total[5m])) > 0
+            group by (cluster, namespace, job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
+            unless count_over_time(group by (cluster, namespace, job) (bot_exporter_receive_events_total)[10m:1m]) > 3
+            unless group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d]))
+            or sum by (cluster, namespace, job) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m])) > 0
+            unless sum by (cluster, namespace, job) (increase(bot_exporter_receive_events_total[5m])) > 0
           for: 5m
           labels:
             module: exporter
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.
+            description: Either Prometheus cannot scrape the receiver of job {{ $labels.job }}, or the receiver is failing to store any events in NATS.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
             summary: 'The receiver of job {{ $labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
         # Fires if the embedded NATS server has used more than 80% of its storage.
@@ -2459,58 +2459,63 @@ spec:
             state: low_storage
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.
+            description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the embedded NATS server has used {{ $value | printf "%.2g" | humanizePercentage }} of its storage, and rejects new events when it is full.'
         # Fires if at least one of the configured partitions has no ready exporter.
         - alert: BotPartitionMissing
           expr: |-
-            max by (job) (last_over_time(bot_exporter_partitions[5m]))
-            - sum by (job) (max by (job, partition) (last_over_time(bot_exporter_ready[5m]))) > 0
+            group by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m])
+            == on (job) group_left () max by (job) (last_over_time(bot_exporter_partitions[5m])))
+            * on (job) group_left () (max by (job) (last_over_time(bot_exporter_partitions[5m]))
+            - sum by (job) (max by (job, partition) (last_over_time(bot_exporter_ready[5m]))) > 0)
           for: 10m
           labels:
             module: exporter
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
+            description: The events of job {{ $labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
             summary: 'Job {{ $labels.job }}: no exporter is ready for {{ $value }} of its partitions, so KPIs are too low.'
         # Fires if the exporters of a job report different numbers of partitions.
         - alert: BotPartitionsMixed
           expr: |-
-            max by (job) (last_over_time(bot_exporter_partitions[5m]))
-            > min by (job) (last_over_time(bot_exporter_partitions[5m]))
+            max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+            > min by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
           for: 10m
           labels:
             module: exporter
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.
+            description: The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
             summary: 'Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
         # Fires if more than 0 events arrived in the wrong partition in the last 1h.
         - alert: BotEventsMisplaced
-          expr: sum by (job) (increase(bot_exporter_misplaced_events_total[1h])) > 0
+          expr: sum by (cluster, namespace, job) (increase(bot_exporter_misplaced_events_total[1h])) > 0
           labels:
             module: exporter
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.
+            description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
             summary: 'Job {{ $labels.job }}: events arrived in the wrong partition (about {{ $value | printf "%.0f" }} in the last hour), so users may be counted twice.'
-        # Fires if two or more exporters have the same target labels apart from `instance` and `pod`.
+        # Fires if targets of one installation and partition have the same first event, or differ only in `instance` and `pod`.
         - alert: BotCountedTwice
-          expr: count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
+          expr: |-
+            count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
+            or max by (cluster, namespace, job, partition) (count_values by (cluster, namespace, job, partition) ("value", last_over_time(bot_exporter_first_event_timestamp_seconds[5m]) > 0)) > 1
+            unless on (cluster, namespace, job) count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
           for: 5m
           labels:
             module: exporter
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: Job {{ $labels.job }} has {{ $value }} exporters whose target labels differ only in instance or pod, so they appear to read the same stream. To count each event once, set replica_labels and regenerate the rules and dashboards.
+            description: Job {{ $labels.job }} has {{ $value }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
             summary: 'Job {{ $labels.job }}: dashboards and alerts are adding up {{ $value }} replicas, so KPIs are too high.'
         # Fires if the timestamp of the first event that an exporter counted changed in the last 1d.
@@ -2523,30 +2528,30 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.
+            description: In the last day, exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
         # Fires if an exporter reports that the NATS stream no longer matches its saved position.
         - alert: BotStreamIdentityBroken
-          expr: max by (job, field) (last_over_time(bot_exporter_stream_mismatch[5m])) > 0
+          expr: max by (cluster, namespace, job, field) (last_over_time(bot_exporter_stream_mismatch[5m])) > 0
           for: 1m
           labels:
             module: exporter
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.
+            description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ $labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
             summary: 'Job {{ $labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
         # Fires if NATS lost more than 0 messages in the last 1h.
         - alert: BotBrokerLostMessages
-          expr: sum by (job) (increase(bot_exporter_broker_lost_messages_total[1h])) > 0
+          expr: sum by (cluster, namespace, job) (increase(bot_exporter_broker_lost_messages_total[1h])) > 0
           labels:
             module: exporter
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.
+            description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
             summary: 'Job {{ $labels.job }}: the NATS server lost its newest messages (about {{ $value | printf "%.0f" }} in the last hour), so KPIs may be too low.'
         # Fires if the backlog is above 10000 messages.
@@ -2560,7 +2565,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.
+            description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} is behind the NATS stream (message backlog {{ $value | humanize }}): KPIs are out of date.'
         # Fires if the exporter last saved its counters to disk more than 5m ago.
@@ -2572,21 +2577,21 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.
+            description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the last checkpoint is {{ $value | humanizeDuration }} old (threshold 5 minutes).'
         # Fires if replicas report different hashes of their state at the same position in the stream.
         - alert: BotReplicasDiverged
           expr: |-
-            min by (job, basis) (max by (job, basis, slot) (bot_exporter_state_digest_sequence)
-            and stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
-            and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0)
+            min by (cluster, namespace, job, basis) (max by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence)
+            and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest) > 0
+            and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence) == 0)
           labels:
             module: exporter
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.
+            description: Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
             summary: 'Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
         # Fires if the last configuration reload failed.
@@ -2598,7 +2603,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.
+            description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }} failed to reload its configuration file: the next restart may fail.'
         # Fires if the clocks of the NATS server and the exporter differ by more than 1m.
@@ -2610,7 +2615,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.
+            description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: its clock and the NATS server''s clock differ by {{ $value | humanizeDuration }} (threshold 1 minute).'
         # Fires if the NATS server's clock was ahead and has been set back.
@@ -2622,19 +2627,19 @@ spec:
             state: stalled
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.
+            description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ $value | humanizeTimestamp }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: no chats will close until {{ $value | humanizeTimestamp }}, because the NATS server''s clock was ahead.'
         # Fires if an exporter reports that the stream does not store the expected subjects, or fails to copy messages from another stream.
         - alert: BotStreamUnread
-          expr: max by (job, setting) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin"}[5m])) > 0
+          expr: max by (cluster, namespace, job, setting) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin"}[5m])) > 0
           for: 5m
           labels:
             module: exporter
             severity: critical
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.
+            description: The exporter looks healthy, but there is a problem with the "{{ $labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
             summary: 'Job {{ $labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
         # Fires if the number of KPI series is above 90% of the limit in `limits.series`.
@@ -2646,28 +2651,41 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.
+            description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
             summary: 'Exporter {{ $labels.instance }} of {{ with index $labels "partition" }}partition {{ . }} of {{ end }}job {{ $labels.job }}: the KPI metrics use {{ $value | printf "%.2g" | humanizePercentage }} of the series limit (threshold 90%).'
+        # Fires if Prometheus has the exporter's counters, but not the classic series of its histograms.
+        - alert: BotSeriesNearLimit
+          expr: group by (cluster, namespace, job) (last_over_time(bot_questions_total[5m]) unless on (cluster, namespace, job, partition) last_over_time(bot_response_seconds_count[5m]))
+          for: 15m
+          labels:
+            module: exporter
+            severity: warning
+            state: no_classic_histograms
+          annotations:
+            dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+            description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}'
+            runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
+            summary: 'Job {{ $labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
+    - name: bot-exporter.alerts.2
+      interval: 1m
+      rules:
         # Fires if the oldest span that no receiver has processed was stored more than 2m ago.
         - alert: BotReceiverLagging
-          expr: max by (job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120
+          expr: max by (cluster, namespace, job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120
           for: 10m
           labels:
             module: exporter
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.
+            description: The receivers of job {{ $labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
             summary: 'Job {{ $labels.job }}: the oldest unprocessed span is {{ $value | humanizeDuration }} old (threshold 2 minutes), so chats from traces are counted late.'
-    - name: bot-exporter.alerts.2
-      interval: 1m
-      rules:
         # Fires if a job's receivers lost more than 0 spans in the last 1h.
         - alert: BotReceiverLostSpans
           expr: |-
-            sum by (job) (sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
+            sum by (cluster, namespace, job) (sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
             and last_over_time(process_start_time_seconds[1h]) > time() - 3600
             or sum without (reason) (increase(bot_exporter_receive_lost_spans_total[1h]))) > 0
           labels:
@@ -2675,7 +2693,7 @@ spec:
             severity: warning
           annotations:
             dashboard_url: http://localhost:3000/d/bot-exporter?from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-            description: The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.
+            description: The receivers of job {{ $labels.job }} lost messages from the span stream (about {{ $value | printf "%.0f" }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md
             summary: 'Job {{ $labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
     - name: bot-totals.rules.slow

@@ -2,6 +2,7 @@
 # This file is generated; do not edit. To change a setting, copy it into your own configuration file,
 # and pass that file to "bot-dashboards generate --config.file". README.md links to the steps.
 rules:
+  installation_labels: [cluster, namespace, job] # Target labels that identify an installation. Alerts fire separately for each installation and keep these labels, except replica_labels. They always keep job.
   replica_labels: [] # Target labels that differ between replicas, such as [instance]. If set, replicas are counted once.
   anchored: false # Use exact counts instead of estimates. Needs the Prometheus feature promql-extended-range-selectors.
   grafana_url: http://localhost:3000 # URL at which users open Grafana. Used for the dashboard_url annotation.
@@ -360,8 +361,8 @@ rules:
       for: 0s # How long the condition must be true before the alert fires.
       window: 1h # Time window to evaluate.
       above: 0 # Threshold for the count in the window.
-    # KPIs are too high, because several exporters count the same events and the rules and dashboards add up their values.
-    # Fires as warning if two or more exporters have the same target labels apart from `instance` and `pod`. This alert is not generated if `replica_labels` is set.
+    # KPIs are too high, because several targets count the same events and the rules and dashboards add up their values.
+    # Fires as warning if targets of one installation and partition have the same first event, or differ only in `instance` and `pod`. Targets that `replica_labels` merges count as one.
     BotCountedTwice:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.
@@ -430,6 +431,7 @@ rules:
       for: 5m # How long the condition must be true before the alert fires.
     # The number of KPI series is close to the exporter's series limit. At the limit, new label values are counted together as `__other__`.
     # Fires as warning if the number of KPI series is above 90% of the limit in `limits.series`.
+    # Fires as warning if Prometheus has the exporter's counters, but not the classic series of its histograms.
     BotSeriesNearLimit:
       disabled: false # Set to true to turn the alert off.
       severity: warning # One of critical, warning or info.

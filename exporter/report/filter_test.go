@@ -64,7 +64,7 @@ func TestFilterAppliesToPrometheusAndItsAlerts(t *testing.T) {
 		sample(900, "alertname", "BotExporterDown"), sample(600, "alertname", "BotCSATLow", "bot", "bank"),
 		sample(300, "alertname", "BotCSATLow", "bot", "shop"),
 	}}
-	source := &Prometheus{server, fakeWriter("single"), fakeWriter("merged")}
+	source := &Prometheus{server, fakeWriter("single"), mergingWriter}
 
 	got, err := Make(t.Context(), source, Options{Period: p, Bot: "shop"})
 	require.NoError(t, err)

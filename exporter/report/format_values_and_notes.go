@@ -178,6 +178,7 @@ func (r *Report) describeGap(gap timetext.TimeRange) string {
 func (r *Report) notes() (list []string) {
 	if r.result.Estimated {
 		list = append(list, "The values are estimates from Prometheus, so small counts can be slightly off.")
+		list = append(list, r.MergeNotes()...)
 	}
 	if r.rounded && r.roundingNote() == "" {
 		list = append(list, roundedPeriod)

@@ -35,7 +35,7 @@ func (cannedClient) Report(collectors.KPI, time.Duration, string, ...metric.Labe
 	return "x", nil
 }
 func (cannedClient) KPIsExposed(time.Duration) (string, error)  { return "x", nil }
-func (cannedClient) Replicated() (string, error)                { return "x", nil }
+func (cannedClient) Targets() (string, error)                   { return "x", nil }
 func (cannedClient) Alerts(time.Duration, bool) (string, error) { return "x", nil }
 
 var _ api.Client = cannedClient{}
@@ -52,7 +52,7 @@ func FuzzPrometheus(f *testing.F) {
 	f.Fuzz(func(t *testing.T, instant, ranged string) {
 		defer watchdog.Watch(instant, ranged)()
 		client := cannedClient{instant, ranged}
-		r, err := Make(t.Context(), &Prometheus{API: v1.NewAPI(client), Writer: client, Merged: client}, Options{Period: period, By: []string{"day", "bot"}})
+		r, err := Make(t.Context(), &Prometheus{API: v1.NewAPI(client), Writer: client, Merged: mergingWriter}, Options{Period: period, By: []string{"day", "bot"}})
 		if err == nil {
 			require.NoError(t, r.HTML(io.Discard))
 		}

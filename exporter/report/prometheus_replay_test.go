@@ -35,6 +35,8 @@ type fakePrometheus struct {
 // fakeWriter builds the queries that fakePrometheus understands.
 type fakeWriter string
 
+func mergingWriter(Copies) QueryWriter { return fakeWriter("merged") }
+
 func (w fakeWriter) Report(k collectors.KPI, length time.Duration, users string, by ...metric.Label) (string, error) {
 	if !k.Windowed() {
 		users = ""
@@ -51,7 +53,7 @@ func (w fakeWriter) Report(k collectors.KPI, length time.Duration, users string,
 func (w fakeWriter) KPIsExposed(before time.Duration) (string, error) {
 	return "counted " + before.String(), nil
 }
-func (w fakeWriter) Replicated() (string, error) { return "replicated", nil }
+func (w fakeWriter) Targets() (string, error) { return "targets", nil }
 func (w fakeWriter) Alerts(length time.Duration, began bool) (string, error) {
 	return fmt.Sprint("alerts ", length, began), nil
 }
@@ -101,7 +103,9 @@ func (s *fakePrometheus) evaluate(query string, t time.Time) model.Vector {
 		return nil
 	}
 	switch {
-	case query == "vector(0)", query == "replicated" && s.replicated:
+	case query == "targets" && s.replicated:
+		return model.Vector{sample(1, "instance", "a"), sample(1, "instance", "b")}
+	case query == "vector(0)":
 		return model.Vector{sample(0)}
 	case s.alerts[query] != nil:
 		return s.alerts[query]
@@ -197,8 +201,11 @@ func TestPrometheusAndEventsGiveSameReport(t *testing.T) {
 	}
 	for _, is := range []bool{false, true} {
 		known.replicated, known.alignsRanges = is, is
-		have, err := Make(t.Context(), &Prometheus{known, fakeWriter("single"), fakeWriter("merged")}, o)
+		have, err := Make(t.Context(), &Prometheus{known, fakeWriter("single"), mergingWriter}, o)
 		require.NoError(t, err)
+		if is {
+			want.result.mergeNotes = []string{`These targets were merged, because they appear to count the same stream: {instance="a"}, {instance="b"}.`}
+		}
 		require.Equal(t, dumpReport(want), dumpReport(have))
 	}
 }
@@ -233,7 +240,7 @@ func TestAdjacentSpansShareRangeQueries(t *testing.T) {
 	p, err := ParsePeriod("2026-01-01", "2026-04-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), loadZone(t, "Europe/Rome"))
 	require.NoError(t, err)
 	spans := append(p.Split(Day), timetext.TimeRange{From: p.From, To: p.From}) // an empty span stands for a date that the previous month lacks
-	runs, err := (&Prometheus{API: &fakePrometheus{}}).runs(t.Context(), spans)
+	runs, err := (&Prometheus{API: &fakePrometheus{}}).runs(t.Context(), mergePlan{}, spans)
 	require.NoError(t, err)
 	var lengths []int
 	next := 0
@@ -268,7 +275,7 @@ func TestPrometheusErrorsSuggestRemedy(t *testing.T) {
 		"failed to run the query: timeout: no; try a shorter period":                                               failing(v1.ErrTimeout),
 	} {
 		t.Run(wantErr, func(t *testing.T) {
-			_, err := Make(t.Context(), &Prometheus{s, fakeWriter(""), fakeWriter("")}, Options{Period: p})
+			_, err := Make(t.Context(), &Prometheus{s, fakeWriter(""), mergingWriter}, Options{Period: p})
 			require.ErrorContains(t, err, wantErr)
 		})
 	}

@@ -23,7 +23,7 @@ import (
 type Prometheus struct {
 	API    v1.API
 	Writer QueryWriter
-	Merged QueryWriter // used instead of Writer if several replicas count the same stream
+	Merged func(Copies) QueryWriter // used instead of Writer if several targets count the same stream
 }
 
 // QueryWriter builds the PromQL queries for a report.
@@ -34,8 +34,8 @@ type QueryWriter interface {
 	// KPIsExposed returns a query that has a result if an exporter exposed KPIs within the given
 	// duration before the evaluation time.
 	KPIsExposed(before time.Duration) (string, error)
-	// Replicated returns a query that has a result if several replicas count the same stream.
-	Replicated() (string, error)
+	// Targets returns a query for the time of the first event of each target that exposes KPIs.
+	Targets() (string, error)
 	// Alerts returns a query for the number of seconds that each alert fired during the period,
 	// grouped by alert name and bot. If the second argument is true, the query instead counts how
 	// often each alert started firing. If alerting rules are being evaluated, the result also has
@@ -57,14 +57,15 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 	if _, early := q.earlyEnd(result); early || result.checkCoverage(q.Period) != nil {
 		return result, nil
 	}
-	writer := p.Writer
-	if replicas, err := p.queryInstant(ctx, p.Writer.Replicated, q.Period.To); err != nil {
+	sampled := timetext.TimeRange{From: result.Coverage[0].From, To: result.Coverage[len(result.Coverage)-1].To}
+	targets, err := p.targets(ctx, sampled)
+	if err != nil {
 		return nil, err
-	} else if len(replicas) > 0 {
-		writer = p.Merged
 	}
+	plan := planMerge(targets, sampled)
+	result.mergeNotes = plan.notes()
 	if q.Filter != (Pair{}) || q.Tables != nil {
-		if result.Pairs, err = p.pairs(ctx, writer, result.sampledPart(q.Period)); err != nil {
+		if result.Pairs, err = p.pairs(ctx, result.sampledPart(q.Period)); err != nil {
 			return nil, err
 		}
 		if err := q.Filter.check(result.Pairs); err != nil {
@@ -73,15 +74,15 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 	}
 	result.Summary = result.ofSameInput()
 	result.Tables = result.ofSameInput()
-	if err := p.queryAll(ctx, writer, q, result); err != nil {
+	if err := p.queryAll(ctx, plan, q, result); err != nil {
 		return nil, err
 	}
-	if err := p.queryAll(ctx, writer, q.Summary, result.Summary); err != nil {
+	if err := p.queryAll(ctx, plan, q.Summary, result.Summary); err != nil {
 		return nil, err
 	}
 	if q.Events != nil {
 		result.Events = result.ofSameInput()
-		if err := p.queryAll(ctx, writer, q.Events, result.Events); err != nil {
+		if err := p.queryAll(ctx, plan, q.Events, result.Events); err != nil {
 			return nil, err
 		}
 	}
@@ -89,7 +90,7 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 		return nil, err
 	}
 	if q.Tables != nil {
-		if err := p.details(ctx, writer, q, result); err != nil {
+		if err := p.details(ctx, plan, q, result); err != nil {
 			return nil, err
 		}
 	}
@@ -109,20 +110,20 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 }
 
 // details adds what only a detailed report shows to the given Result, which must already have the alerts.
-func (p *Prometheus) details(ctx context.Context, writer QueryWriter, q *Query, result *Result) error {
-	if err := p.queryAll(ctx, writer, q.Tables, result.Tables); err != nil {
+func (p *Prometheus) details(ctx context.Context, plan mergePlan, q *Query, result *Result) error {
+	if err := p.queryAll(ctx, plan, q.Tables, result.Tables); err != nil {
 		return err
 	}
-	if err := p.releases(ctx, writer, q, result); err != nil {
+	if err := p.releases(ctx, q, result); err != nil {
 		return err
 	}
 	return p.alertDates(ctx, result.sampledPart(q.Period), result)
 }
 
 // pairs returns the bots and channels that have series in the period.
-func (p *Prometheus) pairs(ctx context.Context, writer QueryWriter, period timetext.TimeRange) (list []Pair, err error) {
+func (p *Prometheus) pairs(ctx context.Context, period timetext.TimeRange) (list []Pair, err error) {
 	series, err := p.queryInstant(ctx, func() (string, error) {
-		return writer.Report(collectors.Chats, period.Length(), "", metric.Bot, metric.Channel)
+		return p.Writer.Report(collectors.Chats, period.Length(), "", metric.Bot, metric.Channel)
 	}, period.To)
 	for _, s := range series {
 		list = append(list, Pair{string(s.Metric[model.LabelName(metric.Bot.Name)]), string(s.Metric[model.LabelName(metric.Channel.Name)])})
@@ -132,12 +133,12 @@ func (p *Prometheus) pairs(ctx context.Context, writer QueryWriter, period timet
 
 // queryAll fetches the value of each KPI in q for each of its time spans, and stores the values in
 // the given Result.
-func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query, result *Result) error {
+func (p *Prometheus) queryAll(ctx context.Context, plan mergePlan, q *Query, result *Result) error {
 	spans := make([]timetext.TimeRange, len(q.Spans))
 	for i, s := range q.Spans {
 		spans[i] = result.sampledPart(s)
 	}
-	runs, err := p.runs(ctx, spans)
+	runs, err := p.runs(ctx, plan, spans)
 	if err != nil {
 		return err
 	}
@@ -148,7 +149,7 @@ func (p *Prometheus) queryAll(ctx context.Context, writer QueryWriter, q *Query,
 			if len(r.indexes) == 0 {
 				continue
 			}
-			if err := p.queryKPI(ctx, writer, q, i, r, result); err != nil {
+			if err := p.queryKPI(ctx, q, i, r, result); err != nil {
 				return err
 			}
 			if err := q.checkSize(func(kpi int) int { return len(result.values[kpi]) }); err != nil {
@@ -194,10 +195,10 @@ func (p *Prometheus) alerts(ctx context.Context, s timetext.TimeRange, result *R
 
 // queryKPI queries one KPI for a sequence of adjacent spans and stores the values in the given
 // Result.
-func (p *Prometheus) queryKPI(ctx context.Context, writer QueryWriter, q *Query, kpi int, r spanRun, result *Result) error {
+func (p *Prometheus) queryKPI(ctx context.Context, q *Query, kpi int, r spanRun, result *Result) error {
 	k := &q.KPIs[kpi]
 	by := q.labels(k)
-	text, err := writer.Report(*k, r.Length(), q.UserWindow, by...)
+	text, err := r.writer.Report(*k, r.Length(), q.UserWindow, by...)
 	if err != nil {
 		return err
 	}

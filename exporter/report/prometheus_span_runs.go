@@ -14,6 +14,20 @@ import (
 type spanRun struct {
 	timetext.TimeRange       // the first span
 	indexes            []int // index of each span in Query.Spans
+	writer             QueryWriter
+	isCut              bool // the writer's queries fit only the first span
+}
+
+// newRun returns a run of one span.
+func (p *Prometheus) newRun(plan mergePlan, s timetext.TimeRange, index int) spanRun {
+	run := spanRun{TimeRange: s, indexes: []int{index}, writer: p.Writer}
+	if len(plan.streams) > 0 {
+		copies := plan.copies
+		copies.Cuts = plan.cuts(s)
+		run.writer = p.Merged(copies)
+		run.isCut = len(copies.Cuts) > 0
+	}
+	return run
 }
 
 // queryRange returns the start, end and step of a range query that is evaluated at the end of each
@@ -35,13 +49,14 @@ const maxQueryRange = 30 * 24 * time.Hour
 // query can fetch each group. Some servers shift the timestamps of range queries (see
 // keepsTimestamps). In that case, each span gets a group of its own and is fetched with an instant
 // query.
-func (p *Prometheus) runs(ctx context.Context, spans []timetext.TimeRange) ([]spanRun, error) {
+func (p *Prometheus) runs(ctx context.Context, plan mergePlan, spans []timetext.TimeRange) ([]spanRun, error) {
 	var list []spanRun
 	for i, s := range spans {
 		if !s.From.Before(s.To) {
 			continue
 		}
-		if n := len(list) - 1; n >= 0 {
+		run := p.newRun(plan, s, i)
+		if n := len(list) - 1; n >= 0 && !run.isCut && !list[n].isCut {
 			last := &list[n]
 			length := s.Length()
 			covered := time.Duration(len(last.indexes)) * length
@@ -50,7 +65,7 @@ func (p *Prometheus) runs(ctx context.Context, spans []timetext.TimeRange) ([]sp
 				continue
 			}
 		}
-		list = append(list, spanRun{s, []int{i}})
+		list = append(list, run)
 	}
 	var exact []spanRun
 	for _, r := range list {
@@ -63,7 +78,7 @@ func (p *Prometheus) runs(ctx context.Context, spans []timetext.TimeRange) ([]sp
 			continue
 		}
 		for _, i := range r.indexes {
-			exact = append(exact, spanRun{spans[i], []int{i}})
+			exact = append(exact, p.newRun(plan, spans[i], i))
 		}
 	}
 	return exact, nil

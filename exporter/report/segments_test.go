@@ -181,7 +181,7 @@ func TestSegmentNamesStayText(t *testing.T) {
 func TestPrometheusAndEventsGiveSameSegmentsAsText(t *testing.T) {
 	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{parsePeriod(t, "2026-03-20", "2026-03-25").TimeRange}}
 	want := makeReport(t, recordingSource{simulated(6, 5, nil), server}, "2026-03-23", "2026-03-24", "UTC")
-	have := makeReport(t, &Prometheus{server, fakeWriter("single"), fakeWriter("merged")}, "2026-03-23", "2026-03-24", "UTC")
+	have := makeReport(t, &Prometheus{server, fakeWriter("single"), mergingWriter}, "2026-03-23", "2026-03-24", "UTC")
 	require.Len(t, tableLines(want, "Segments"), 1+5)
 	require.Equal(t, tableLines(want, "Segments"), tableLines(have, "Segments"))
 }

@@ -99,6 +99,7 @@ type Result struct {
 	BadlyRated []BadlyRated
 	// Pairs has the bots and channels that have data, regardless of Query.Filter; may be nil without a filter.
 	Pairs           []Pair
+	mergeNotes      []string                         // say which Prometheus targets were merged
 	About, Warnings []string                         // a description of the input and the warnings about it, as plain text
 	file            *fileInput                       // nil unless the events come from a file
 	expired         *expiry                          // nil unless the events come from a stream that has lost its oldest events

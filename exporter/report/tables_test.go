@@ -157,7 +157,7 @@ func TestPrometheusAndEventsGiveSameTables(t *testing.T) {
 	o := Options{Period: parsePeriod(t, "2026-03-23", "2026-03-24")}
 	server := &fakePrometheus{numbers: map[string]model.Vector{}, scraped: []timetext.TimeRange{parsePeriod(t, "2026-03-20", "2026-03-25").TimeRange}}
 	want := makeCharted(t, recordingSource{simulated(6, 5, nil), server}, o)
-	have := makeCharted(t, &Prometheus{server, fakeWriter("single"), fakeWriter("merged")}, o)
+	have := makeCharted(t, &Prometheus{server, fakeWriter("single"), mergingWriter}, o)
 	require.Equal(t, fmt.Sprint(want.Tables), fmt.Sprint(have.Tables))
 	require.Equal(t, want.Heatmap, have.Heatmap)
 	requireSameText(t, render(t, want.CSV), render(t, have.CSV), "the CSV")

@@ -141,7 +141,7 @@ func otherSources(storagePath string) string {
 // that were printed while the events were read. It also explains the values that a chat log leaves empty.
 func printReportNotes(w io.Writer, r *report.Report, events *report.Events) {
 	_, printed := events.Notes()
-	for _, note := range slices.Concat(r.LayoutNotes(), r.Warnings) {
+	for _, note := range slices.Concat(r.LayoutNotes(), r.MergeNotes(), r.Warnings) {
 		if !slices.Contains(printed, note) {
 			fmt.Fprintln(w, "bot-exporter:", note)
 		}

@@ -83,7 +83,7 @@ func TestReportQueriesPrometheusWithTheSelector(t *testing.T) {
 	want := promql.Rules(`job="a"`)
 	require.Equal(t, want, source.Writer)
 	want.Replicas = []string{"instance", "pod"}
-	require.Equal(t, want, source.Merged)
+	require.Equal(t, want, source.Merged(report.Copies{}))
 	flags.Selector = "job="
 	require.ErrorContains(t, flags.CheckSelector(), "invalid --prometheus.selector: ")
 }

@@ -39,8 +39,7 @@ func (f *PrometheusFlags) Source() (*report.Prometheus, error) {
 		matchers = append(matchers, f.Selector)
 	}
 	all := promql.Rules(matchers...)
-	merged := all
-	merged.Replicas = []string{"instance", "pod"}
+	merged := func(c report.Copies) report.QueryWriter { return all.Merging(promql.Copies(c)) }
 	return &report.Prometheus{API: server, Writer: all, Merged: merged}, nil
 }
 

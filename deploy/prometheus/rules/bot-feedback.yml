@@ -6,7 +6,7 @@ groups:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
       - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -20,7 +20,7 @@ groups:
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
       - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -34,7 +34,7 @@ groups:
       # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -48,7 +48,7 @@ groups:
       # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
       - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
             or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -62,7 +62,7 @@ groups:
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
       - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m]), "window", "20m", "", "")
             or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h]), "window", "3h", "", "")
@@ -89,14 +89,14 @@ groups:
           )
           unless (
             window:bot_baseline:observations{kpi="negative_feedback",window=~"3d|7d"}
-            unless on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+            unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
           )
         labels:
           kpi: negative_feedback
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, severity, window) (
+          max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
             label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -111,14 +111,14 @@ groups:
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel) (
+          max by (cluster, namespace, job, bot, channel) (
             (
               window:bot_baseline:observed{kpi="negative_feedback"}
               - window:bot_baseline:expected{kpi="negative_feedback"}
             )
             / window:bot_baseline:observations{kpi="negative_feedback"}
-            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.5)
-            and on (job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
+            and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="negative_feedback"} > 0.5)
+            and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
           )
         labels:
           kpi: negative_feedback
@@ -127,13 +127,13 @@ groups:
       # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (
+          max by (cluster, namespace, job, bot, channel) (
             ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) (
+            and on (cluster, namespace, job, bot, channel) (
               window:bot_baseline:observations{kpi="negative_feedback"} > 0
-              and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+              and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
             )
-            unless on (job, bot, channel) (
+            unless on (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="negative_feedback"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="negative_feedback"}
@@ -141,8 +141,8 @@ groups:
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="negative_feedback"}))
               )
               / window:bot_baseline:observations{kpi="negative_feedback"}
-              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
+              < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="negative_feedback"}[7d])
+              and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}
           )
@@ -158,22 +158,22 @@ groups:
             - window:bot_baseline:expected{kpi="negative_feedback"}
           )
           / window:bot_baseline:observations{kpi="negative_feedback"}
-          < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
           kpi: negative_feedback
       # Fires if the negative feedback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
       - alert: BotNegativeFeedbackHigh
         expr: |-
-          group by (job, bot, channel) (
+          group by (cluster, namespace, job, bot, channel) (
             window:bot_baseline:deviation{kpi="negative_feedback"} > 1
-            unless on (job, bot, channel, window) (
+            unless on (cluster, namespace, job, bot, channel, window) (
               window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"}
-              unless on (job, bot, channel) window:bot_baseline:expected{kpi="negative_feedback",window="1d"}
+              unless on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="negative_feedback",window="1d"}
               + window:bot_baseline:tolerance{kpi="negative_feedback",window="1d"} / 2
               >= 0.32 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
             )
             unless window:bot_baseline:explained_by_llm{kpi="negative_feedback"}
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
+            unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh"}[1d]) == 1
           )
         for: 1m
@@ -184,28 +184,28 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-            and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1
-            or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.5)))
-            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events. To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="negative_feedback"}
+            and (window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 1
+            or topk(1, window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 0.5)))
+            or on () window:bot_baseline:observations{%[1]s,kpi="negative_feedback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"}
-            and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 1
-            or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback"} > 0.5)))
-            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="negative_feedback",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="negative_feedback"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="negative_feedback"}
+            and (window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 1
+            or topk(1, window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 0.5)))
+            or on () window:bot_baseline:observations{%[1]s,kpi="negative_feedback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings, unless very few chats cause it.
       # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
-          sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
-          / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
-          unless sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[6h]))
-          / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
-          and sum by (job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
-          and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
-          unless on (job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
+          sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
+          / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
+          unless sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[6h]))
+          / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
+          and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
+          and sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
+          unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
           < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
         labels:
           kpi: negative_feedback
@@ -217,20 +217,20 @@ groups:
             + 4 * sqrt(window:bot_baseline:observed{kpi="negative_feedback"} + 4)
           )
           / window:bot_baseline:observations{kpi="negative_feedback"}
-          and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
+          and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
         labels:
           kpi: negative_feedback
       # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is certainly below 30% or has stayed below the threshold for 7d.
       - alert: BotNegativeFeedbackHigh
         expr: |-
-          group by (job, bot, channel) (
+          group by (cluster, namespace, job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}[1d])
-            unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.2
+            unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="learned"}[1d])
+            unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1d"}[1h]) > 0.2
             or ALERTS{alertname="BotNegativeFeedbackHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
-            unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
-            and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}[7d:10m])
+            and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="negative_feedback"} > 0
+            unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="negative_feedback"} < 0.3
+            and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="negative_feedback"}[7d:10m])
           )
         for: 30m
         keep_firing_for: 10m
@@ -240,6 +240,6 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down). To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(delta(bot_feedback_ratings{job=%[1]q,bot=%[2]q,channel=%[3]q,rating=~"positive|negative"}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(delta(bot_feedback_ratings{job=%[1]q,bot=%[2]q,channel=%[3]q,rating="negative"}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'
+          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(delta(bot_feedback_ratings{%[1]s,rating=~"positive|negative"}[1d])) > 0` $bot) }} In the last day, {{ with query (printf `sum(delta(bot_feedback_ratings{%[1]s,rating="negative"}[1d]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'

@@ -6,7 +6,7 @@ groups:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
       - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_observations_total{kpi="handover"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_observations_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -20,7 +20,7 @@ groups:
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
       - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_observed_total{kpi="handover"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_observed_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -34,7 +34,7 @@ groups:
       # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_expected_total{kpi="handover"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_expected_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -48,7 +48,7 @@ groups:
       # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
       - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]), "window", "20m", "", "")
             or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="handover"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -62,7 +62,7 @@ groups:
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
       - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m]), "window", "20m", "", "")
             or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="handover"}[3h]), "window", "3h", "", "")
@@ -86,14 +86,14 @@ groups:
           )
           unless (
             window:bot_baseline:observations{kpi="handover",window=~"3d|7d"}
-            unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+            unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
           )
         labels:
           kpi: handover
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, severity, window) (
+          max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
             label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -108,11 +108,11 @@ groups:
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel) (
+          max by (cluster, namespace, job, bot, channel) (
             (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
             / window:bot_baseline:observations{kpi="handover"}
-            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.5)
-            and on (job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
+            and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="handover"} > 0.5)
+            and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
           )
         labels:
           kpi: handover
@@ -121,21 +121,21 @@ groups:
       # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (
+          max by (cluster, namespace, job, bot, channel) (
             ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) (
+            and on (cluster, namespace, job, bot, channel) (
               window:bot_baseline:observations{kpi="handover"} > 0
-              and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+              and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
             )
-            unless on (job, bot, channel) (
+            unless on (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="handover"} < 0.5
               and (
                 window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"}
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="handover"}))
               )
               / window:bot_baseline:observations{kpi="handover"}
-              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
+              < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="handover"}[7d])
+              and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}
           )
@@ -148,17 +148,17 @@ groups:
           (1 - 1 / (window:bot_baseline:deviation{kpi="handover"} > 1))
           * (window:bot_baseline:observed{kpi="handover"} - window:bot_baseline:expected{kpi="handover"})
           / window:bot_baseline:observations{kpi="handover"}
-          < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
           kpi: handover
       # Fires if the chat handover rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
       - alert: BotHandoverRateHigh
         expr: |-
-          group by (job, bot, channel) (
+          group by (cluster, namespace, job, bot, channel) (
             window:bot_baseline:deviation{kpi="handover"} > 1
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
+            unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"}
             unless window:bot_baseline:explained_by_llm{kpi="handover"}
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
+            unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverRateHigh"}[1d]) == 1
           )
         for: 1m
@@ -169,49 +169,49 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1
-            or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.5)))
-            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
+            and (window:bot_baseline:deviation{%[1]s,kpi="handover"} > 1
+            or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
+            or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
-            Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))
-            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h] offset 1d))
-            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[3h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h]))
+            - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h] offset 1d))
+            or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 1
-            or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"} > 0.5)))
-            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
+            and (window:bot_baseline:deviation{%[1]s,kpi="handover"} > 1
+            or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
+            or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
       # The chat handover rate, if it is above 30% in a window that has enough chats, unless the bot reaches 24% on ordinary days.
       # In its first week, a bot needs a usual rate of at least half the threshold for that exception.
       # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
           (
-            sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
-            or sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
-            unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
-            and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+            or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
+            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[6h]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
+            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
             unless (
-              sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-              / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-              and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+              sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+              / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
+              and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
             )
-            and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
           )
-          unless on (job, bot, channel) (
+          unless on (cluster, namespace, job, bot, channel) (
             window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
             + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
             >= 0.24 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
             unless (
               window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
               < 0.15 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
-              unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
+              unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
             )
           )
         labels:
@@ -224,20 +224,20 @@ groups:
             + 4 * sqrt(window:bot_baseline:observed{kpi="handover"} + 4)
           )
           / window:bot_baseline:observations{kpi="handover"}
-          and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
+          and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
         labels:
           kpi: handover
       # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
       - alert: BotHandoverRateHigh
         expr: |-
-          group by (job, bot, channel) (
+          group by (cluster, namespace, job, bot, channel) (
             kpi:bot_rate:above_default_threshold{kpi="handover"}
-            unless on (job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
-            unless on (job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.15
+            unless on (cluster, namespace, job, bot, channel) present_over_time(ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="learned"}[1d])
+            unless on (cluster, namespace, job, bot) max_over_time(window:bot_llm_errors:impact{kpi="llm_errors",window="1h"}[1h]) > 0.15
             or ALERTS{alertname="BotHandoverRateHigh",alertstate="firing",baseline="fixed"}
-            and on (job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
-            unless on (job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
-            and on (job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="handover"}[7d:10m])
+            and on (cluster, namespace, job, bot, channel) window:bot_baseline:observations{kpi="handover"} > 0
+            unless on (cluster, namespace, job, bot, channel) window:bot_rate:upper_bound{kpi="handover"} < 0.225
+            and on (cluster, namespace, job, bot, channel) present_over_time(kpi:bot_rate:above_default_threshold{kpi="handover"}[7d:10m])
           )
         for: 10m
         keep_firing_for: 10m
@@ -247,15 +247,15 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `sum by (job, bot, channel) (increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))
-            / sum by (job, bot, channel) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0.3
-            and sum by (job, bot, channel) (increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) >= 50` $labels.job $labels.bot $labels.channel) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total{%[1]s}[1h]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total{%[1]s}[1h])) > 0.3
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total{%[1]s}[1h])) >= 50` $bot) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
-            Users ask for a human agent in a high percentage of chats.{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h]))
-            - (sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h] offset 1d))
-            or 0 * sum by (topic) (increase(bot_topic_chats_total{bot=%[1]q,channel=%[2]q,outcome="escalated"}[1h]))) > 0)` $labels.bot $labels.channel) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
+            Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h]))
+            - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h] offset 1d))
+            or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h])) > 0` $labels.job $labels.bot $labels.channel) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1h]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d])) > 0` $labels.job $labels.bot $labels.channel) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{job=%[1]q,bot=%[2]q,channel=%[3]q}[1d]))` $labels.job $labels.bot $labels.channel) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
+          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{%[1]s}[1h])) > 0` $bot) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{%[1]s}[1h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{%[1]s}[1d])) > 0` $bot) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{%[1]s}[1d]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
       # The windows that have less than 33% of the usual handovers, minus 3 for chance.
       # That share is lower for a bot whose rate varies much from day to day.
       - record: window:bot_baseline:far_below_usual
@@ -272,25 +272,25 @@ groups:
       # It counts as the next longer window.
       - record: kpi:bot_baseline:sudden_fall
         expr: |-
-          sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[2h]))
+          sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[2h]))
           < clamp_max(
-            sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
             / (
-              sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
-              + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h]))
+              sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
+              + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h]))
             ) / 2, 0.33
           )
-          * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) - 3
-          and sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) >= 20
-          and max_over_time(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
-          < 5 * min_over_time(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
+          * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) - 3
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) >= 20
+          and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
+          < 5 * min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
         labels:
           kpi: handover
           window: 3h
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, severity, window) (
+          max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
             label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -306,12 +306,12 @@ groups:
       # A recovery is a window since the alert began that has clearly more than half of the usual handovers.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (
+          max by (cluster, namespace, job, bot, channel) (
             ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) window:bot_baseline:expected{kpi="handover"} > 10
-            unless on (job, bot, channel) (
+            and on (cluster, namespace, job, bot, channel) window:bot_baseline:expected{kpi="handover"} > 10
+            unless on (cluster, namespace, job, bot, channel) (
               window:bot_baseline:observed{kpi="handover"} > window:bot_baseline:expected{kpi="handover"} / 2 + 3
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
+              and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotHandoverFell",alertstate="firing",baseline="learned"}
           )
@@ -321,13 +321,13 @@ groups:
       # Fires if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and then until it is above half of that value.
       - alert: BotHandoverFell
         expr: |-
-          group by (job, bot, channel) (
+          group by (cluster, namespace, job, bot, channel) (
             (
               kpi:bot_baseline:sudden_fall{kpi="handover"}
               or window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
               and window:bot_baseline:far_below_usual{kpi="handover",window=~"1h|3h|8h|1d|3d|7d"} offset 100m
             )
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
+            unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverFell",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="handover",alertname="BotHandoverFell"}[1d]) == 1
           )
         for: 1m
@@ -338,27 +338,27 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and (window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-            or window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1h"}
-            and on () kpi:bot_baseline:sudden_fall{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}))
-            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-          description: 'Users ask for a human agent far less often than usual. The handover feature may be broken. To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
+            and (window:bot_baseline:far_below_usual{%[1]s,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+            or window:bot_baseline:observed{%[1]s,kpi="handover",window="1h"}
+            and on () kpi:bot_baseline:sudden_fall{%[1]s,kpi="handover"}))
+            or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+          description: 'Users ask for a human agent far less often than usual. The handover feature may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverFell{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}
-            and (window:bot_baseline:far_below_usual{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
-            or window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1h"}
-            and on () kpi:bot_baseline:sudden_fall{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover"}))
-            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="handover",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="handover"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="handover"}
+            and (window:bot_baseline:far_below_usual{%[1]s,kpi="handover",window=~"1h|3h|8h|1d|3d|7d"}
+            or window:bot_baseline:observed{%[1]s,kpi="handover",window="1h"}
+            and on () kpi:bot_baseline:sudden_fall{%[1]s,kpi="handover"}))
+            or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
   - name: bot-handover.alerts
     interval: 1m
     rules:
       # Fires if the p75 handover wait time in the last 1h is above 5m.
       - alert: BotHandoverWaitLong
         expr: |-
-          histogram_quantile(0.75, sum by (job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
-          and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+          histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
         for: 20m
         keep_firing_for: 10m
         labels:
@@ -366,18 +366,18 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests. To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ $value | humanizeDuration }} for about 25% of accepted handover requests.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p75 handover wait time was {{ $value | humanizeDuration }} in the last hour (threshold 5 minutes).'
       # Fires if a user has waited longer than 10m for a human agent.
       - alert: BotHandoverWaitLong
         expr: |-
-          max by (job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
-          and sum by (job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
-          and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m])) == 0
-          and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[6h])) > 0
-          and min_over_time(sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
-          unless min_over_time(sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
+          max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m])) == 0
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h])) > 0
+          and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
+          unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
         for: 2m
         keep_firing_for: 10m
         labels:
@@ -386,21 +386,21 @@ groups:
           window: now
         annotations:
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time. To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'No human agent has accepted a handover request from bot {{ $labels.bot }} on {{ $labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverWaitLong{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: a user has been waiting {{ $value | humanizeDuration }} for a human agent (threshold 10 minutes).'
       # Fires if the missed handover rate in the last 1d is above 50%.
       - alert: BotHandoverUnanswered
         expr: |-
-          sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
-          / (sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-          + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d]))) > 0.5
-          unless sum by (job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
-          / (sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
-          + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[6h]))) <= 0.5
-          and sum by (job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d))
-          and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-          + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d])) >= 50
+          sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
+          + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))) > 0.5
+          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
+          + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))) <= 0.5
+          and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d))
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
+          + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d])) >= 50
         for: 15m
         keep_firing_for: 10m
         labels:
@@ -409,6 +409,6 @@ groups:
           window: 1d
         annotations:
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery. To find out what the affected chats have in common, run: bot-exporter why BotHandoverUnanswered{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'In the last day, {{ $value | printf "%.2g" | humanizePercentage }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverUnanswered{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the missed handover rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last day (threshold 50%).'

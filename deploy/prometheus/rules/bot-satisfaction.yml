@@ -6,25 +6,25 @@ groups:
       # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
       - alert: BotCSATLow
         expr: |-
-          sum by (job, bot, channel) (increase(bot_csat_score_sum[7d]))
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
+          sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d]))
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
           and (
-            sum by (job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
-            or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-            / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
-            + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5
+            sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
+            or sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+            + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5
           )
-          unless on (job, bot, channel) (
+          unless on (cluster, namespace, job, bot, channel) (
             count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
             or count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
-            unless on (job, bot, channel) sum by (job, bot, channel) (increase(bot_csat_score_sum[1d:1h]))
-            / (sum by (job, bot, channel) (increase(bot_csat_score_count[1d:1h])) >= 1)
-            + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[1d:1h]))) < 3.5
+            unless on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[1d:1h]))
+            / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d:1h])) >= 1)
+            + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d:1h]))) < 3.5
           )
-          or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
-          < 3.5 + clamp(3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))), 0.05, 0.3)
-          and on (job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
+          or sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+          < 3.5 + clamp(3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h]))), 0.05, 0.3)
+          and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
         for: 1h
         keep_firing_for: 10m
         labels:
@@ -32,17 +32,17 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys. To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'In the last 7 days, users of bot {{ $labels.bot }} on {{ $labels.channel }} gave an average rating of {{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATLow{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating is {{ $value | printf "%.2f" }} out of 5 (threshold 3.5).'
       # Fires if the exporter is too old to learn usual values, and the average CSAT rating in the last 7d is more than 0.4 points lower than in the 7d before.
       - alert: BotCSATDropped
         expr: |-
-          sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
-          - sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-          / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
-          unless sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
+          sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
+          - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+          / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
+          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
         for: 1h
         keep_firing_for: 10m
         labels:
@@ -50,18 +50,18 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -1.2096e+06)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ $labels.bot }} on {{ $labels.channel }} was {{ $value | printf "%.2f" }} points lower than in the previous 7 days. Ratings range from 1 to 5.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average CSAT rating fell by {{ $value | printf "%.2f" }} points (threshold 0.4).'
       # Fires if the survey response rate in the last 1d is below 50% of the rate in the 7d before.
       - alert: BotCSATResponseCollapsed
         expr: |-
-          sum by (job, bot, channel) (increase(bot_csat_score_count[1d]))
-          / sum by (job, bot, channel) (increase(bot_csat_offered_total[1d]))
-          < 0.5 * sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
-          / sum by (job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
-          and sum by (job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
-          and sum by (job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
+          sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d]))
+          / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d]))
+          < 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
+          / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
         for: 1h
         keep_firing_for: 10m
         labels:
@@ -69,7 +69,7 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken. To find out what the affected chats have in common, run: bot-exporter why BotCSATResponseCollapsed{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+          description: 'In the last day, users of bot {{ $labels.bot }} on {{ $labels.channel }} answered {{ $value | printf "%.2g" | humanizePercentage }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATResponseCollapsed{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the survey response rate fell to {{ $value | printf "%.2g" | humanizePercentage }}, which is less than 50% of its earlier value.'
   - name: bot-satisfaction.alerts.csat
@@ -78,7 +78,7 @@ groups:
       # The sample size in each window. Short windows suit busy bots, and long windows small bots.
       - record: window:bot_baseline:observations
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_observations_total{kpi="csat"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_observations_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -92,7 +92,7 @@ groups:
       # The observed total: the number of affected chats, messages or calls, or the sum of the ratings.
       - record: window:bot_baseline:observed
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_observed_total{kpi="csat"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_observed_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -106,7 +106,7 @@ groups:
       # The usual total, which the exporter learns for each hour of the week. A lasting change is usual after three weeks.
       - record: window:bot_baseline:expected
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(increase(bot_baseline_expected_total{kpi="csat"}[20m]), "window", "20m", "", "")
             or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_expected_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -120,7 +120,7 @@ groups:
       # The variance that chance causes in the total. Short windows get more, because they have more chances to fire.
       - record: window:bot_baseline:variance
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[20m]), "window", "20m", "", "")
             or label_replace(1.3 * increase(bot_baseline_variance_total{kpi="csat"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_variance_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -134,7 +134,7 @@ groups:
       # How much worse the total is on an ordinary bad day. Such days even out in long windows.
       - record: window:bot_baseline:tolerance
         expr: |-
-          sum by (job, bot, channel, window) (
+          sum by (cluster, namespace, job, bot, channel, window) (
             label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[20m]), "window", "20m", "", "")
             or label_replace(1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h]), "window", "1h", "", "")
             or label_replace(increase(bot_baseline_tolerance_total{kpi="csat"}[3h]), "window", "3h", "", "")
@@ -153,14 +153,14 @@ groups:
           / (5 + sqrt(4 ^ 2 * window:bot_baseline:variance{kpi="csat"} + window:bot_baseline:tolerance{kpi="csat"} ^ 2))
           unless (
             window:bot_baseline:observations{kpi="csat",window=~"3d|7d"}
-            unless on (job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+            unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
           )
         labels:
           kpi: csat
       # The share of each window in which an alert was firing. A window without the alert has no series.
       - record: window:bot_alert:fired_ratio
         expr: |-
-          max by (job, bot, channel, alertname, baseline, severity, window) (
+          max by (cluster, namespace, job, bot, channel, alertname, baseline, severity, window) (
             label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[20m:5m]) / 4, "window", "20m", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[1h:5m]) / 12, "window", "1h", "", "")
             or label_replace(count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline!=""}[3h:5m]) / 36, "window", "3h", "", "")
@@ -175,11 +175,11 @@ groups:
       # While the alert fires, how far the KPI is from its usual value, in the window that shows it most clearly.
       - record: kpi:bot_incident:size
         expr: |-
-          max by (job, bot, channel) (
+          max by (cluster, namespace, job, bot, channel) (
             (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
             / window:bot_baseline:observations{kpi="csat"}
-            and topk by (job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.5)
-            and on (job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
+            and topk by (cluster, namespace, job, bot, channel) (1, window:bot_baseline:deviation{kpi="csat"} > 0.5)
+            and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
           )
         labels:
           kpi: csat
@@ -188,18 +188,18 @@ groups:
       # The last line supplies the 0.
       - record: kpi:bot_incident:ongoing
         expr: |-
-          max by (job, bot, channel) (
+          max by (cluster, namespace, job, bot, channel) (
             ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
-            and on (job, bot, channel) (window:bot_baseline:observations{kpi="csat"} > 0 and on (job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d]))
-            unless on (job, bot, channel) (
+            and on (cluster, namespace, job, bot, channel) (window:bot_baseline:observations{kpi="csat"} > 0 and on (cluster, namespace, job, bot, channel) avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d]))
+            unless on (cluster, namespace, job, bot, channel) (
               window:bot_baseline:deviation{kpi="csat"} < 0.5
               and (
                 window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"}
                 + 5 * (1 + sqrt(window:bot_baseline:variance{kpi="csat"}))
               )
               / window:bot_baseline:observations{kpi="csat"}
-              < on (job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
-              and on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
+              < on (cluster, namespace, job, bot, channel) group_left () avg_over_time(kpi:bot_incident:size{kpi="csat"}[7d])
+              and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"} > 0.9
             )
             or 0 * ALERTS{alertname="BotCSATDropped",alertstate="firing",baseline="learned"}
           )
@@ -212,15 +212,15 @@ groups:
           (1 - 1 / (window:bot_baseline:deviation{kpi="csat"} > 1))
           * (window:bot_baseline:expected{kpi="csat"} - window:bot_baseline:observed{kpi="csat"})
           / window:bot_baseline:observations{kpi="csat"} / 4
-          < on (job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
+          < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
           kpi: csat
       # Fires if the average CSAT rating is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
       - alert: BotCSATDropped
         expr: |-
-          group by (job, bot, channel) (
+          group by (cluster, namespace, job, bot, channel) (
             window:bot_baseline:deviation{kpi="csat"} > 1 unless window:bot_baseline:explained_by_llm{kpi="csat"}
-            unless on (job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
+            unless on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="csat",alertname="BotCSATDropped",baseline="learned"}
             or last_over_time(kpi:bot_incident:ongoing{kpi="csat",alertname="BotCSATDropped"}[1d]) == 1
           )
         for: 1m
@@ -231,16 +231,16 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-            and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1
-            or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.5)))
-            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
-          description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual. To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
+            http://localhost:3000/d/bot-satisfaction?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="csat"}
+            and (window:bot_baseline:deviation{%[1]s,kpi="csat"} > 1
+            or topk(1, window:bot_baseline:deviation{%[1]s,kpi="csat"} > 0.5)))
+            or on () window:bot_baseline:observations{%[1]s,kpi="csat",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
+          description: 'The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotCSATDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
           summary: |-
-            Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"}
-            and (window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 1
-            or topk(1, window:bot_baseline:deviation{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat"} > 0.5)))
-            or on () window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,kpi="csat",window="1d"} > 0` $labels.job $labels.bot $labels.channel) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
-            / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}
-            / window:bot_baseline:observations{job=%[1]q,bot=%[2]q,channel=%[3]q,window=%[4]q,kpi="csat"}` $labels.job $labels.bot $labels.channel $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.
+            {{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: {{ with query (printf `bottomk by () (1, window:bot_baseline:observations{%[1]s,kpi="csat"}
+            and (window:bot_baseline:deviation{%[1]s,kpi="csat"} > 1
+            or topk(1, window:bot_baseline:deviation{%[1]s,kpi="csat"} > 0.5)))
+            or on () window:bot_baseline:observations{%[1]s,kpi="csat",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ . | first | value | printf "%.0f" }} CSAT ratings averaged {{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="csat"}
+            / window:bot_baseline:observations{%[1]s,window=%[2]q,kpi="csat"}` $bot $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="csat"}
+            / window:bot_baseline:observations{%[1]s,window=%[2]q,kpi="csat"}` $bot $window) }}{{ . | first | value | printf "%.2f" }}{{ end }} is usual{{ else }}the last day has no data that could show a recovery{{ end }}.

@@ -6,8 +6,8 @@ groups:
       # Fires if the p90 event delay in the last 15m is above 15m.
       - alert: BotEventsLate
         expr: |-
-          histogram_quantile(0.9, sum by (job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
-          and sum by (job, bot, channel) (increase(bot_event_delay_seconds_count[15m])) >= 20
+          histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_event_delay_seconds_count[15m])) >= 20
         for: 30m
         keep_firing_for: 10m
         labels:
@@ -15,14 +15,14 @@ groups:
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.
+          description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
       # Fires if the exporter rejected more than 20 messages in the last 10m and counted no events.
       - alert: BotEventsAllRejected
         expr: |-
-          sum by (job) (increase(bot_events_rejected_total[10m])) > 20
-          unless sum by (job) (increase(bot_events_total[10m])) > 0
+          sum by (cluster, namespace, job) (increase(bot_events_rejected_total[10m])) > 20
+          unless sum by (cluster, namespace, job) (increase(bot_events_total[10m])) > 0
         for: 10m
         keep_firing_for: 10m
         labels:
@@ -30,16 +30,16 @@ groups:
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
+          description: Messages are arriving on the NATS stream of job {{ $labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
           summary: 'Job {{ $labels.job }}: the exporter rejected all {{ $value | printf "%.0f" }} messages in the last 10 minutes, so no events are being counted.'
       # Fires if the rejection rate in the last 30m is above 10%.
       - alert: BotEventsRejectedHigh
         expr: |-
-          sum by (job, kind) (increase(bot_events_rejected_total[30m]))
-          / (sum by (job, kind) (increase(bot_events_total[30m]))
-          + sum by (job, kind) (increase(bot_events_rejected_total[30m]))) > 0.1
-          and sum by (job, kind) (increase(bot_events_rejected_total[30m])) >= 10
+          sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+          / (sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
+          + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))) > 0.1
+          and sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10
         for: 5m
         labels:
           module: exporter
@@ -47,39 +47,39 @@ groups:
           window: 30m
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.
+          description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
           summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'
       # Fires if the number of messages lost in the last 1h is above 100.
       - alert: BotEventsLost
-        expr: sum by (job) (increase(bot_events_lost_total[1h])) > 100
+        expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 100
         labels:
           module: exporter
           severity: critical
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
+          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
       # Fires if the number of messages lost in the last 1h is above 0, but not above 100.
       - alert: BotEventsLost
-        expr: sum by (job) (increase(bot_events_lost_total[1h])) > 0 <= 100
+        expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 0 <= 100
         labels:
           module: exporter
           severity: warning
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.
+          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ $labels.job }} for this period will stay too low.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ $labels.job }}: the NATS stream deleted messages before the exporter read them ({{ $value | printf "%.0f" }} in the last hour).'
       # Fires if label values were replaced by `__other__` more than 0 times in the last 1d.
       - alert: BotSeriesNearLimit
-        expr: sum by (job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
+        expr: sum by (cluster, namespace, job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
         labels:
           module: exporter
           severity: info
         annotations:
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
-          description: The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.
+          description: The number of updates to {{ $labels.metric }} that were counted under {{ $labels.label }}="__other__" in the last day is {{ $value | printf "%.0f" }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Job {{ $labels.job }}: label {{ $labels.label }} of {{ $labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'

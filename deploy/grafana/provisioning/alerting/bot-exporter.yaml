@@ -20,66 +20,66 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[20m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[20m])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[20m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="handover"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[8h:10m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3d:1h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[7d:2h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[20m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[20m])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[20m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="handover"}[20m]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[20m])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="handover"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[8h:10m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="handover"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="handover"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[3d:1h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="handover"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[7d:2h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="handover"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="handover"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -124,7 +124,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Users ask for a human agent in a high percentage of chats.
+          description: Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
@@ -146,30 +146,30 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
-                or sum by (job, bot, channel) (increase(bot_handover_chats_total[1d]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
-                unless sum by (job, bot, channel) (increase(bot_handover_chats_total[6h]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
-                and sum by (job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-                unless (sum by (job, bot, channel) (increase(bot_handover_chats_total[1h]))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5)
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50)
-                unless (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) / 2
-                >= 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
-                unless (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                < 0.15 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
-                unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d))
-                unless (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) / 2
-                >= 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
-                unless (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                < 0.15 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
-                unless on (job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d))
+                (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[6h]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
+                and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
+                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5)
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50)
+                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h])) / 2
+                >= 0.24 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
+                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                < 0.15 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
+                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d))
+                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) / 2
+                >= 0.24 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
+                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                < 0.15 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
+                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -214,7 +214,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Users ask for a human agent in a high percentage of chats.
+          description: Users ask for a human agent in a high percentage of chats.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the chat handover rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
         labels:
@@ -236,74 +236,74 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[2h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) - 3
-                and sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) >= 20
-                and max_over_time(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
-                < 5 * min_over_time(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3
-                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3)[10m:10m] offset 100m)
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3
-                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3)[10m:10m] offset 100m)
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3
-                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3)[10m:10m] offset 100m)
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3
-                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3)[10m:10m] offset 100m)
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3
-                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3)[10m:10m] offset 100m)
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3
-                and last_over_time((sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
-                < clamp_max(sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
-                * sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3)[10m:10m] offset 100m)
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[2h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[2h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) - 3
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[2h])) >= 20
+                and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
+                < 5 * min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[20m]))[2h:10m])
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3
+                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="handover"}[1h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h])) - 3)[10m:10m] offset 100m)
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3
+                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[3h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3h])) - 3)[10m:10m] offset 100m)
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3
+                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[8h:10m]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="handover"}[8h:10m]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[8h:10m])) - 3)[10m:10m] offset 100m)
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3
+                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[1d:30m]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m])) - 3)[10m:10m] offset 100m)
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3
+                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[3d:1h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[3d:1h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[3d:1h])) - 3)[10m:10m] offset 100m)
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3
+                and last_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="handover"}[7d:2h]))
+                < clamp_max(sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="handover"}[7d:2h]))) / 2, 0.33)
+                * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[7d:2h])) - 3)[10m:10m] offset 100m)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -348,7 +348,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Users ask for a human agent far less often than usual. The handover feature may be broken.
+          description: Users ask for a human agent far less often than usual. The handover feature may be broken.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverFell.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: only {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} recent chats had a handover, far fewer than usual.'
         labels:
@@ -370,8 +370,8 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                histogram_quantile(0.75, sum by (job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
-                and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
+                histogram_quantile(0.75, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_handover_wait_seconds_bucket[1h]))) > 300
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1h])) >= 20
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -416,7 +416,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.
+          description: Users are waiting too long for a human agent. In the last hour, the handover wait time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 25% of accepted handover requests.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p75 handover wait time was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last hour (threshold 5 minutes).'
         labels:
@@ -437,12 +437,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                max by (job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
-                and sum by (job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
-                and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m])) == 0
-                and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[6h])) > 0
-                and min_over_time(sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
-                unless min_over_time(sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
+                max by (cluster, namespace, job, bot, channel) (bot_handover_oldest_recent_wait_seconds) > 600
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_requests_total{via="takeover"}[30m])) >= 5
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m])) == 0
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h])) > 0
+                and min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 1350m) >= 5
+                unless min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[30m]))[3h:30m] offset 9990m) == 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -487,7 +487,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "40"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: No human agent has accepted a handover request from bot {{ .Labels.bot }} on {{ .Labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.
+          description: No human agent has accepted a handover request from bot {{ .Labels.bot }} on {{ .Labels.channel }} in the last 30 minutes, although human agents are usually on duty at this time.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverWaitLong.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: a user has been waiting {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for a human agent (threshold 10 minutes).'
         labels:
@@ -509,15 +509,15 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
-                / (sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-                + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d]))) > 0.5
-                unless sum by (job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
-                / (sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
-                + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[6h]))) <= 0.5
-                and sum by (job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d))
-                and sum by (job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
-                + sum by (job, bot, channel) (increase(bot_handover_unanswered_total[1d])) >= 50
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d]))) > 0.5
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[6h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[6h]))) <= 0.5
+                and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_handover_wait_seconds_count[1h] offset 1d))
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_wait_seconds_count[1d]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_unanswered_total[1d])) >= 50
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -562,7 +562,7 @@ groups:
           __dashboardUid__: bot-handover
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-handover?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.
+          description: In the last day, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of handover requests were missed, which means that the chat closed before a human agent joined. The rate over the last 6 hours shows no recovery.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverUnanswered.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the missed handover rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last day (threshold 50%).'
         labels:
@@ -589,10 +589,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
-                and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
-                and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[10m])) >= 20
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[10m])) >= 3
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) == 0
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -637,7 +637,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 10 minutes, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages.
+          description: In the last 10 minutes, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 20 user messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 10 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
@@ -659,10 +659,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
-                and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
-                and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[45m])) >= 15
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[45m])) >= 3
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[45m])) == 0
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -707,7 +707,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 45 minutes, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages.
+          description: In the last 45 minutes, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 15 user messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 45 minutes, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
@@ -729,10 +729,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
-                and sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
-                and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
-                and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) >= 5
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 1
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[1d])) == 0
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[7d])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -777,7 +777,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "42"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages.
+          description: In the last day, users started new chats with bot {{ .Labels.bot }} on {{ .Labels.channel }}, but the bot did not respond to any message. The threshold is 5 user messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSilent.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no responses for 1 day, although users sent {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages.'
         labels:
@@ -799,8 +799,8 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                histogram_quantile(0.9, sum by (job, bot, channel, le) (increase(bot_response_seconds_bucket{sender="bot"}[10m]))) > 10
-                and sum by (job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) >= 30
+                histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_response_seconds_bucket{sender="bot"}[10m]))) > 10
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_response_seconds_count{sender="bot"}[10m])) >= 30
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -845,7 +845,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "28"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.
+          description: Users are waiting too long for the bot to respond. In the last 10 minutes, the response time was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of responses.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotAnswersSlow.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 response time was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 10 minutes (threshold 10 seconds).'
         labels:
@@ -866,66 +866,66 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[20m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[20m])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[20m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[20m]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[20m])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[20m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[20m])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[20m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[20m]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[20m])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="fallback"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[8h:10m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="fallback"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[3h])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1d:30m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="fallback"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="fallback"}[8h:10m])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[3d:1h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="fallback"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="fallback"}[1d:30m])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[7d:2h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[7d:2h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="fallback"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[7d:2h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="fallback"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="fallback"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="fallback"}[3d:1h])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -970,7 +970,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.
+          description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
@@ -992,11 +992,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_fallbacks_total[1h]))
-                / sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
-                and sum by (job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
-                unless sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
-                < 0.12 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1h]))
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="fallback"}[1h]))
+                < 0.12 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="fallback"}[1h]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1041,7 +1041,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "29"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.
+          description: A high percentage of the bot's messages are fallbacks, which the bot sends when it does not understand the user.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the fallback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
         labels:
@@ -1063,66 +1063,66 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[20m])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[20m]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[1h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[20m])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[20m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[20m]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[20m])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[1h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[8h:10m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="abandonment"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[3h])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[1d:30m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="abandonment"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="abandonment"}[8h:10m])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[3d:1h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="abandonment"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[1d:30m])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="abandonment"}[7d:2h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[7d:2h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="abandonment"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[7d:2h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="abandonment"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="abandonment"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="abandonment"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="abandonment"}[3d:1h])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1167,7 +1167,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.
+          description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
@@ -1189,12 +1189,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
-                / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) > 0.3
-                and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[90m]))
-                / sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) > 0.3
-                and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) >= 15
-                and sum by (job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[6h]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) > 0.3
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome="abandoned"}[90m]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) > 0.3
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[90m])) >= 15
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_outcome_total{outcome!="unengaged"}[6h])) >= 60
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1239,7 +1239,7 @@ groups:
           __dashboardUid__: bot-chats
           __panelId__: "26"
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.
+          description: A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the abandonment rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 30%).'
         labels:
@@ -1266,66 +1266,66 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
-                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m])) > 0)
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]))
-                + sum by (job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])) ^ 2)) > 1.3
-                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
-                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h])) > 0)
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]))
-                + sum by (job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])) ^ 2)) > 1.3
-                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
-                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h])) > 0)
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
-                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 1.3
-                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
-                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m])) > 0 < 2000)
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
-                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 1.3
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
-                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 0.5
-                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
-                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m])) > 0 < 2000)
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
-                + sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 1.3
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
-                + sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
-                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h])) > 0 < 2000)
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
-                + sum by (job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 1.3
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
-                + sum by (job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 0.5
-                and on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
-                or sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
-                / (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h])) > 0 < 2000)
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]))
-                + sum by (job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])) ^ 2)) > 1.3
-                and (sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
-                - sum by (job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
-                / (9 + sqrt(4 ^ 2 * sum by (job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
-                + sum by (job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 0.5
-                and on (job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+                sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
+                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[20m])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[20m]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[20m])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[20m]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[20m])) ^ 2)) > 1.3
+                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1h]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1h])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (1.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (1.2 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1h])) ^ 2)) > 1.3
+                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 1.3
+                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[8h:10m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 1.3
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3h])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_variance_total{kpi="segment_outcome"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3h])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[1d:30m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 1.3
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[8h:10m])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[8h:10m])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[3d:1h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 1.3
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[1d:30m])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.7 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.9 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[1d:30m])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+                or sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observations_total{kpi="segment_outcome"}[7d:2h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[7d:2h]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[7d:2h])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.3 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[7d:2h])) ^ 2)) > 1.3
+                and (sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_observed_total{kpi="segment_outcome"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel, segment, outcome) (increase(bot_baseline_expected_total{kpi="segment_outcome"}[3d:1h])))
+                / (9 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.4 * increase(bot_baseline_variance_total{kpi="segment_outcome"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel, segment, outcome) (0.75 * increase(bot_baseline_tolerance_total{kpi="segment_outcome"}[3d:1h])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1370,7 +1370,7 @@ groups:
           __dashboardUid__: bot-segments
           __panelId__: "6"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
-          description: One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.
+          description: One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
           summary: 'Segment {{ .Labels.segment }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the {{ if eq .Labels.outcome "abandoned" }}abandonment{{ else }}escalation{{ end }} rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
@@ -1397,66 +1397,66 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[20m])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[20m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[20m]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[20m])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[8h:10m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="negative_feedback"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3h])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[8h:10m])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[3d:1h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[1d:30m])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[7d:2h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[7d:2h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[7d:2h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="negative_feedback"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="negative_feedback"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="negative_feedback"}[3d:1h])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1501,7 +1501,7 @@ groups:
           __dashboardUid__: bot-feedback
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.
+          description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down). The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
@@ -1523,14 +1523,14 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
-                / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
-                unless sum by (job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[6h]))
-                / sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
-                and sum by (job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
-                and sum by (job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
-                unless sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
-                < 0.24 * sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]))
+                sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
+                / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
+                unless sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[6h]))
+                / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
+                and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
+                and sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="negative_feedback"}[1d:30m]))
+                < 0.24 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="negative_feedback"}[1d:30m]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1575,7 +1575,7 @@ groups:
           __dashboardUid__: bot-feedback
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).
+          description: A high percentage of the feedback ratings for the bot's responses are negative (thumbs down).{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the negative feedback rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 40%).'
         labels:
@@ -1602,12 +1602,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_csat_score_sum[7d]))
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
-                and (sum by (job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
-                or sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
-                + 3 / sqrt(sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5)
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d])) >= 50) < 3.5
+                and (sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_csat_score_count[1h] offset 7d))
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
+                + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1652,7 +1652,7 @@ groups:
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.
+          description: In the last 7 days, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} gave an average rating of {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 in customer satisfaction (CSAT) surveys.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATLow.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} out of 5 (threshold 3.5).'
         labels:
@@ -1673,66 +1673,66 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[20m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[20m])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[20m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[20m])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="csat"}[20m]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[20m])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[1h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="csat"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[8h:10m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[1d:30m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3d:1h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[7d:2h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
-                / (5 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[20m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[20m])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[20m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[20m])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="csat"}[20m]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[20m])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[1h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1h])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="csat"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="csat"}[1h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[8h:10m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3h])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="csat"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[3h])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[1d:30m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[8h:10m])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="csat"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="csat"}[8h:10m])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[3d:1h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[1d:30m])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="csat"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="csat"}[1d:30m])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[7d:2h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[7d:2h])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="csat"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[7d:2h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="csat"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="csat"}[3d:1h])))
+                / (5 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="csat"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="csat"}[3d:1h])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1777,7 +1777,7 @@ groups:
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: The average rating in customer satisfaction (CSAT) surveys is lower than usual.
+          description: The average rating in customer satisfaction (CSAT) surveys is lower than usual.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating is {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }}, which is unusually low.'
         labels:
@@ -1799,11 +1799,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
-                - sum by (job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
-                unless sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h] offset 7d))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 7d)) >= 200)
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 200) > 0.4
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="csat"}[7d:2h]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1848,7 +1848,7 @@ groups:
           __dashboardUid__: bot-satisfaction
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ .Labels.bot }} on {{ .Labels.channel }} was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points lower than in the previous 7 days. Ratings range from 1 to 5.
+          description: In the last 7 days, the average customer satisfaction (CSAT) rating of bot {{ .Labels.bot }} on {{ .Labels.channel }} was {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points lower than in the previous 7 days. Ratings range from 1 to 5.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATDropped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average CSAT rating fell by {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} points (threshold 0.4).'
         labels:
@@ -1869,12 +1869,12 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_csat_score_count[1d]))
-                / sum by (job, bot, channel) (increase(bot_csat_offered_total[1d]))
-                < 0.5 * sum by (job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
-                / sum by (job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
-                and sum by (job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
-                and sum by (job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d]))
+                < 0.5 * sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h] offset 1d))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d))
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[1d])) >= 100
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_offered_total[7d:1h] offset 1d)) >= 100
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -1919,7 +1919,7 @@ groups:
           __dashboardUid__: bot-satisfaction
           __panelId__: "15"
           dashboard_url: http://localhost:3000/d/bot-satisfaction?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.
+          description: In the last day, users of bot {{ .Labels.bot }} on {{ .Labels.channel }} answered {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the satisfaction surveys that they were shown. That is far less than in the previous 7 days, so the survey may be broken.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCSATResponseCollapsed.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the survey response rate fell to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is less than 50% of its earlier value.'
         labels:
@@ -1945,17 +1945,17 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
-                and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 1500
-                or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 500
-                and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 1500)
-                unless (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 250
-                and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 8m)) < 500)
-                unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
-                unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
-                > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 6m)
-                and on (job) bot_exporter_ready == 1
-                and on (job) bot_exporter_ready offset 6m == 1
+                (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 500
+                and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 1500
+                or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 500
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 1500)
+                unless (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 250
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 8m)) < 500)
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[8m])) > 0
+                unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 6m)
+                and on (cluster, namespace, job) bot_exporter_ready == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 6m == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2000,7 +2000,7 @@ groups:
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
+          description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 8 minutes, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at this time.'
         labels:
@@ -2022,17 +2022,17 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
-                and max_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 150
-                or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 50
-                and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 150)
-                unless (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 25
-                and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 50m)) < 50)
-                unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
-                unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
-                > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 48m)
-                and on (job) bot_exporter_ready == 1
-                and on (job) bot_exporter_ready offset 48m == 1
+                (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 50
+                and max_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h:30m]))[6h:1h]) > 150
+                or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 50
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 150)
+                unless (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 20070m) < 25
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h] offset 50m)) < 50)
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[50m])) > 0
+                unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 48m)
+                and on (cluster, namespace, job) bot_exporter_ready == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 48m == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2077,7 +2077,7 @@ groups:
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
+          description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 50 minutes, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at this time.'
         labels:
@@ -2099,14 +2099,14 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                (min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 15
-                or min_over_time(sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 15
-                and sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 15)
-                unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
-                unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
-                > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 178m)
-                and on (job) bot_exporter_ready == 1
-                and on (job) bot_exporter_ready offset 178m == 1
+                (min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 9990m) > 15
+                or min_over_time(sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h]))[3h:30m] offset 1350m) > 15
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[6h])) > 15)
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[3h])) > 0
+                unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 178m)
+                and on (cluster, namespace, job) bot_exporter_ready == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 178m == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2151,7 +2151,7 @@ groups:
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
+          description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 hours, although it usually gets at least {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} per hour at this time.'
         labels:
@@ -2173,13 +2173,13 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                count_over_time((sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
-                unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0)[5d:1d]) >= 3
-                unless sum by (job, bot, channel) (increase(bot_messages_total{sender="user"}[3d])) > 0
-                unless sum by (job, bot, channel) (bot_messages_total{sender="user"})
-                > sum by (job, bot, channel) (bot_messages_total{sender="user"} offset 4318m)
-                and on (job) bot_exporter_ready == 1
-                and on (job) bot_exporter_ready offset 4318m == 1
+                count_over_time((sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d] offset 7d)) > 4
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1d])) > 0)[5d:1d]) >= 3
+                unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[3d])) > 0
+                unless sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"})
+                > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 4318m)
+                and on (cluster, namespace, job) bot_exporter_ready == 1
+                and on (cluster, namespace, job) bot_exporter_ready offset 4318m == 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2224,7 +2224,7 @@ groups:
           __dashboardUid__: bot-traffic
           __panelId__: "14"
           dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.
+          description: Either users cannot reach bot {{ .Labels.bot }} on {{ .Labels.channel }}, or its events are not reaching the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: no user messages for 3 days, although it got messages on {{ with .Values.B }}{{ .Value }}{{ end }} of the same weekdays a week earlier.'
         labels:
@@ -2251,66 +2251,66 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[20m])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]))
-                + sum by (job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3h])) > 0)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])) ^ 2)) > 1
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
-                + sum by (job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
-                + sum by (job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
-                or sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
-                / (sum by (job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h])) > 0 < 2000)
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h])) ^ 2)) > 1
-                and (sum by (job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
-                - sum by (job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
-                + sum by (job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 0.5
-                and on (job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[20m])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[20m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[20m]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[20m])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (1.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel) (1.2 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[8h:10m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_variance_total{kpi="llm_errors"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3h])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[1d:30m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_variance_total{kpi="llm_errors"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_tolerance_total{kpi="llm_errors"}[8h:10m])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[3d:1h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.7 * increase(bot_baseline_variance_total{kpi="llm_errors"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[1d:30m])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="llm_errors"}[7d:2h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[7d:2h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.3 * increase(bot_baseline_variance_total{kpi="llm_errors"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[7d:2h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observed_total{kpi="llm_errors"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="llm_errors"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel) (0.4 * increase(bot_baseline_variance_total{kpi="llm_errors"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel) (0.75 * increase(bot_baseline_tolerance_total{kpi="llm_errors"}[3d:1h])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2355,7 +2355,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.
+          description: A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
@@ -2377,18 +2377,18 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-                / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) > 0.1
-                and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50
-                or sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
-                / sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) > 0.1
-                and sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
-                / sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
-                and sum by (job, bot, channel) (increase(bot_llm_calls_total[90m])) >= 12.5
-                unless (sum by (job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
-                / sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
-                and sum by (job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5)
-                and sum by (job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) > 0.1
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 50
+                or sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[6h]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) > 0.1
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[90m]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[90m])) > 0.1
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[90m])) >= 12.5
+                unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total{error!=""}[15m]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) <= 0.1
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[15m])) >= 12.5)
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[6h])) >= 50
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2433,7 +2433,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of the bot's LLM calls fail.
+          description: A high percentage of the bot's LLM calls fail.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the LLM error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 10%).'
         labels:
@@ -2455,14 +2455,14 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
-                > 2 * sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
-                and sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
-                > 2 * (sum by (job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
-                / on (bot, channel, job) group_left () ((sum by (job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
-                / sum by (job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
-                or 0 * sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) + 7) > 0)) + 5
-                and on (job, bot, channel) sum by (job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
+                sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
+                > 2 * sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d] offset 7d)) + 5
+                and sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[1d]))
+                > 2 * (sum by (cluster, namespace, job, bot, channel, currency) (increase(bot_llm_cost_total[7d:1h] offset 1d))
+                / on (bot, channel, cluster, job, namespace) group_left () ((sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[7d:1h] offset 1d))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) < 7
+                or 0 * sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) + 7) > 0)) + 5
+                and on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (increase(bot_llm_calls_total[1d])) >= 100
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2507,7 +2507,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "21"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: 'The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.'
+          description: 'The threshold for bot {{ .Labels.bot }} on {{ .Labels.channel }} is 2 times the usual cost, plus 5 {{ .Labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week''s cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: LLM calls cost {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }} {{ .Labels.currency }} in the last day, more than 2 times the usual cost.'
         labels:
@@ -2533,66 +2533,66 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]))
-                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[20m])) > 0)
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[20m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]))
-                + sum by (job, bot, channel, tool) (1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m])) ^ 2)) > 1
-                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]))
-                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1h])) > 0)
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]))
-                + sum by (job, bot, channel, tool) (1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h])) ^ 2)) > 1
-                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
-                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3h])) > 0)
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]))
-                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])) ^ 2)) > 1
-                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
-                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m])) > 0 < 2000)
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
-                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])) ^ 2)) > 1
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]))
-                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])) ^ 2)) > 0.5
-                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
-                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m])) > 0 < 2000)
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
-                + sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 1
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
-                + sum by (job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])) ^ 2)) > 0.5
-                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
-                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h])) > 0 < 2000)
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
-                + sum by (job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 1
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
-                + sum by (job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 0.5
-                and on (job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
-                or sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
-                / (sum by (job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h])) > 0 < 2000)
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]))
-                + sum by (job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h])) ^ 2)) > 1
-                and (sum by (job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
-                - sum by (job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
-                / (3 + sqrt(4 ^ 2 * sum by (job, bot, channel, tool) (0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
-                + sum by (job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 0.5
-                and on (job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
+                sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]))
+                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[20m])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[20m]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[20m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[20m]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[20m])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]))
+                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1h]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (1.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1h]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (1.2 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
+                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3h])) > 0)
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])) ^ 2)) > 1
+                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
+                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[8h:10m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3h]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_variance_total{kpi="tool_errors"}[3h]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3h])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
+                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[1d:30m])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[8h:10m]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[8h:10m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.9 * increase(bot_baseline_variance_total{kpi="tool_errors"}[8h:10m]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_tolerance_total{kpi="tool_errors"}[8h:10m])) ^ 2)) > 0.5
+                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[3d:1h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[1d:30m]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[1d:30m])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.7 * increase(bot_baseline_variance_total{kpi="tool_errors"}[1d:30m]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (0.9 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[1d:30m])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
+                or sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
+                / (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observations_total{kpi="tool_errors"}[7d:2h])) > 0 < 2000)
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[7d:2h]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[7d:2h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.3 * increase(bot_baseline_variance_total{kpi="tool_errors"}[7d:2h]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[7d:2h])) ^ 2)) > 1
+                and (sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_observed_total{kpi="tool_errors"}[3d:1h]))
+                - sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_baseline_expected_total{kpi="tool_errors"}[3d:1h])))
+                / (3 + sqrt(4 ^ 2 * sum by (cluster, namespace, job, bot, channel, tool) (0.4 * increase(bot_baseline_variance_total{kpi="tool_errors"}[3d:1h]))
+                + sum by (cluster, namespace, job, bot, channel, tool) (0.75 * increase(bot_baseline_tolerance_total{kpi="tool_errors"}[3d:1h])) ^ 2)) > 0.5
+                and on (cluster, namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2637,7 +2637,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.
+          description: A high percentage of the calls to one tool fail. The figures leave out the rest of a chat after 2 such events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
           summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, which is unusually high.'
         labels:
@@ -2659,9 +2659,9 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
-                / sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) > 0.2
-                and sum by (job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40
+                sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total{error!=""}[1h]))
+                / sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) > 0.2
+                and sum by (cluster, namespace, job, bot, channel, tool) (increase(bot_tool_calls_total[1h])) >= 40
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2706,7 +2706,7 @@ groups:
           __dashboardUid__: bot-llm
           __panelId__: "36"
           dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: A high percentage of the calls to one tool fail.
+          description: A high percentage of the calls to one tool fail.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
           summary: 'Tool {{ .Labels.tool }} of bot {{ .Labels.bot }} on {{ .Labels.channel }}: the tool error rate is {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} (threshold 20%).'
         labels:
@@ -2733,15 +2733,15 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-                / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
-                > 2 * (sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
-                or 0 * sum by (job, bot, channel) (bot_guardrail_checks_total))
-                / sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
-                unless 12 * sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
-                < sum by (job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
-                and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100
-                and sum by (job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100
+                sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h]))
+                > 2 * (sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[7d:1h] offset 1h))
+                or 0 * sum by (cluster, namespace, job, bot, channel) (bot_guardrail_checks_total))
+                / sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) + 0.05
+                unless 12 * sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[10m]))
+                < sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total{result="blocked"}[1h]))
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[1h])) >= 100
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_guardrail_checks_total[7d:1h] offset 1h)) >= 100
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2786,7 +2786,7 @@ groups:
           __dashboardUid__: bot-quality
           __panelId__: "10"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.
+          description: In the last hour, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the guardrail block rate rose to {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }}, more than 2 times the rate of the previous week.'
         labels:
@@ -2808,21 +2808,21 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-                / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-                and (abs(sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
-                / sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
-                - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
-                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50))
-                > sqrt(0.01 + 3.5 / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
-                or sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-                - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[4d:1h]))
-                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[4d:1h])) >= 50) > 0.1
-                and sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
-                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
-                - sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
-                / (sum by (job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 50) > 0.1)
+                sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
+                / sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
+                and (abs(sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
+                / sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d]))
+                - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 1d))
+                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 1d)) >= 50))
+                > sqrt(0.01 + 3.5 / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d])) >= 50))
+                or sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+                - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[4d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[4d:1h])) >= 50) > 0.1
+                and sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[7d:1h] offset 4d))
+                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
+                - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
+                / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 50) > 0.1)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2867,7 +2867,7 @@ groups:
           __dashboardUid__: bot-quality
           __panelId__: "17"
           dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} changed, or the evaluator now scores them differently.
+          description: The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ .Labels.bot }} on {{ .Labels.channel }} changed, or the evaluator now scores them differently.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the average score from evaluator {{ .Labels.evaluator }} changed by more than 0.1, to {{ with .Values.B }}{{ .Value | printf "%.2f" }}{{ end }}.'
         labels:
@@ -2893,8 +2893,8 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                histogram_quantile(0.9, sum by (job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
-                and sum by (job, bot, channel) (increase(bot_event_delay_seconds_count[15m])) >= 20
+                histogram_quantile(0.9, sum by (cluster, namespace, job, bot, channel, le) (increase(bot_event_delay_seconds_bucket[15m]))) > 900
+                and sum by (cluster, namespace, job, bot, channel) (increase(bot_event_delay_seconds_count[15m])) >= 20
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -2939,7 +2939,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "34"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}
-          description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.
+          description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} for about 10% of events.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
           summary: 'Bot {{ .Labels.bot }} on {{ .Labels.channel }}: the p90 event delay was {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} in the last 15 minutes (threshold 15 minutes).'
         labels:
@@ -2960,8 +2960,8 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job) (increase(bot_events_rejected_total[10m])) > 20
-                unless sum by (job) (increase(bot_events_total[10m])) > 0
+                sum by (cluster, namespace, job) (increase(bot_events_rejected_total[10m])) > 20
+                unless sum by (cluster, namespace, job) (increase(bot_events_total[10m])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3006,7 +3006,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "8"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: Messages are arriving on the NATS stream of job {{ .Labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.
+          description: Messages are arriving on the NATS stream of job {{ .Labels.job }}, but none of them is a valid event. The threshold is 20 rejected messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsAllRejected.md
           summary: 'Job {{ .Labels.job }}: the exporter rejected all {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} messages in the last 10 minutes, so no events are being counted.'
         labels:
@@ -3027,10 +3027,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job, kind) (increase(bot_events_rejected_total[30m]))
-                / (sum by (job, kind) (increase(bot_events_total[30m]))
-                + sum by (job, kind) (increase(bot_events_rejected_total[30m]))) > 0.1
-                and sum by (job, kind) (increase(bot_events_rejected_total[30m])) >= 10
+                sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))
+                / (sum by (cluster, namespace, job, kind) (increase(bot_events_total[30m]))
+                + sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m]))) > 0.1
+                and sum by (cluster, namespace, job, kind) (increase(bot_events_rejected_total[30m])) >= 10
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3074,7 +3074,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "8"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of events of this type were rejected as invalid and are missing from the KPIs.
+          description: In the last 30 minutes, {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
           summary: 'Job {{ .Labels.job }}, {{ with index .Labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} in the last 30 minutes (threshold 10%).'
         labels:
@@ -3095,7 +3095,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: sum by (job) (increase(bot_events_lost_total[1h])) > 100
+              expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 100
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3139,7 +3139,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.
+          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour).'
         labels:
@@ -3159,7 +3159,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: sum by (job) (increase(bot_events_lost_total[1h])) > 0 <= 100
+              expr: sum by (cluster, namespace, job) (increase(bot_events_lost_total[1h])) > 0 <= 100
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3203,7 +3203,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.
+          description: The events in the deleted messages cannot be counted, so the KPIs of job {{ .Labels.job }} for this period will stay too low.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLost.md
           summary: 'Job {{ .Labels.job }}: the NATS stream deleted messages before the exporter read them ({{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour).'
         labels:
@@ -3223,7 +3223,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: sum by (job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
+              expr: sum by (cluster, namespace, job, metric, label) (increase(bot_label_overflow_total[1d])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3267,7 +3267,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "37"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The number of updates to {{ .Labels.metric }} that were counted under {{ .Labels.label }}="__other__" in the last day is {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns by this label do not show the newest values.
+          description: The number of updates to {{ .Labels.metric }} that were counted under {{ .Labels.label }}="__other__" in the last day is {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }}. Totals are still exact, but breakdowns by this label do not show the newest values.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Job {{ .Labels.job }}: label {{ .Labels.label }} of {{ .Labels.metric }} has reached its cardinality limit, so new values are counted as __other__.'
         labels:
@@ -3293,8 +3293,8 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                group by (job) (last_over_time(bot_exporter_ready[1d] offset 10m))
-                unless count_over_time(group by (job) (bot_exporter_ready)[10m:1m]) > 3
+                group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d] offset 10m))
+                unless count_over_time(group by (cluster, namespace, job) (bot_exporter_ready)[10m:1m]) > 3
                 or absent(last_over_time(bot_exporter_ready[1d]))
               instant: true
               intervalMs: 60000
@@ -3339,7 +3339,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: Prometheus is getting no metrics from any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.
+          description: Prometheus is getting no metrics from any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}. The exporters may be down, restarting repeatedly or unreachable.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterDown.md
           summary: 'Prometheus cannot scrape any exporter{{ if index .Labels "job" }} of job {{ index .Labels "job" }}{{ end }}: KPIs are missing, and KPI alerts cannot fire.'
         labels:
@@ -3359,7 +3359,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (job, partition) (max_over_time(bot_exporter_ready[5m])) == 0
+              expr: max by (cluster, namespace, job, partition) (max_over_time(bot_exporter_ready[5m])) == 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3403,7 +3403,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: Every exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.
+          description: Every exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is connecting to NATS, catching up with the stream, or unable to use the stream. New KPI alerts cannot fire until an exporter is ready.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterNotReady.md
           summary: 'No exporter of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} has been ready for 10 minutes: KPIs are missing or not updating.'
         labels:
@@ -3424,11 +3424,11 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                group by (job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
-                unless count_over_time(group by (job) (bot_exporter_receive_events_total)[10m:1m]) > 3
-                unless group by (job) (last_over_time(bot_exporter_ready[1d]))
-                or sum by (job) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m])) > 0
-                unless sum by (job) (increase(bot_exporter_receive_events_total[5m])) > 0
+                group by (cluster, namespace, job) (last_over_time(bot_exporter_receive_events_total[1d] offset 10m))
+                unless count_over_time(group by (cluster, namespace, job) (bot_exporter_receive_events_total)[10m:1m]) > 3
+                unless group by (cluster, namespace, job) (last_over_time(bot_exporter_ready[1d]))
+                or sum by (cluster, namespace, job) (increase(bot_exporter_receive_refused_total{reason="not_stored"}[5m])) > 0
+                unless sum by (cluster, namespace, job) (increase(bot_exporter_receive_events_total[5m])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3472,7 +3472,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "56"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: Either Prometheus cannot scrape the receiver of job {{ .Labels.job }}, or the receiver is failing to store any events in NATS.
+          description: Either Prometheus cannot scrape the receiver of job {{ .Labels.job }}, or the receiver is failing to store any events in NATS.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'The receiver of job {{ .Labels.job }} is not accepting events: events that bots send over HTTP are missing from the KPIs.'
         labels:
@@ -3536,7 +3536,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "56"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.
+          description: To make room, restart the exporter with the value of --nats.create-max-bytes that its status page suggests. To keep all events, free or add disk space and restart the exporter.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverDown.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the embedded NATS server has used {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of its storage, and rejects new events when it is full.'
         labels:
@@ -3558,8 +3558,10 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                max by (job) (last_over_time(bot_exporter_partitions[5m]))
-                - sum by (job) (max by (job, partition) (last_over_time(bot_exporter_ready[5m]))) > 0
+                group by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m])
+                == on (job) group_left () max by (job) (last_over_time(bot_exporter_partitions[5m])))
+                * on (job) group_left () (max by (job) (last_over_time(bot_exporter_partitions[5m]))
+                - sum by (job) (max by (job, partition) (last_over_time(bot_exporter_ready[5m]))) > 0)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3603,7 +3605,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The events of job {{ .Labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.
+          description: The events of job {{ .Labels.job }} are split into partitions, and each partition has its own exporter. The affected partitions have had no ready exporter for 10 minutes. Their values stay frozen for an hour, and are then missing from all KPIs.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionMissing.md
           summary: 'Job {{ .Labels.job }}: no exporter is ready for {{ with .Values.B }}{{ .Value }}{{ end }} of its partitions, so KPIs are too low.'
         labels:
@@ -3624,8 +3626,8 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                max by (job) (last_over_time(bot_exporter_partitions[5m]))
-                > min by (job) (last_over_time(bot_exporter_partitions[5m]))
+                max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+                > min by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3669,7 +3671,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The exporters of job {{ .Labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.
+          description: The exporters of job {{ .Labels.job }} have different partition counts in their --partition flags. Some events may not be counted at all, and others may be counted twice.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotPartitionsMixed.md
           summary: 'Job {{ .Labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.'
         labels:
@@ -3689,7 +3691,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: sum by (job) (increase(bot_exporter_misplaced_events_total[1h])) > 0
+              expr: sum by (cluster, namespace, job) (increase(bot_exporter_misplaced_events_total[1h])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3733,7 +3735,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "22"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.
+          description: Each event is still counted once, but a user or chat with events in two partitions is counted twice. Either the subject mappings of the NATS servers do not match --partition, or an event's subject contains the wrong bot or channel.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsMisplaced.md
           summary: 'Job {{ .Labels.job }}: events arrived in the wrong partition (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour), so users may be counted twice.'
         labels:
@@ -3753,7 +3755,10 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
+              expr: |-
+                count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
+                or max by (cluster, namespace, job, partition) (count_values by (cluster, namespace, job, partition) ("value", last_over_time(bot_exporter_first_event_timestamp_seconds[5m]) > 0)) > 1
+                unless on (cluster, namespace, job) count without (instance, pod) (last_over_time(bot_exporter_ready[5m])) > 1
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3797,7 +3802,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "3"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: Job {{ .Labels.job }} has {{ with .Values.B }}{{ .Value }}{{ end }} exporters whose target labels differ only in instance or pod, so they appear to read the same stream. To count each event once, set replica_labels and regenerate the rules and dashboards.
+          description: Job {{ .Labels.job }} has {{ with .Values.B }}{{ .Value }}{{ end }} targets that appear to count the same stream. To count each event once, add the labels in which they differ to replica_labels, and regenerate the rules and dashboards.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedTwice.md
           summary: 'Job {{ .Labels.job }}: dashboards and alerts are adding up {{ with .Values.B }}{{ .Value }}{{ end }} replicas, so KPIs are too high.'
         labels:
@@ -3863,7 +3868,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: In the last day, exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.
+          description: In the last day, exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} started counting from a different first event than before. Its counters decreased. Prometheus treats a decrease as a counter reset, so it adds the recounted events a second time.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCountedAnew.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} lost its saved counters and recounted the stream: totals that span the restart may be far too high.'
         labels:
@@ -3883,7 +3888,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (job, field) (last_over_time(bot_exporter_stream_mismatch[5m])) > 0
+              expr: max by (cluster, namespace, job, field) (last_over_time(bot_exporter_stream_mismatch[5m])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3927,7 +3932,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "7"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ .Labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.
+          description: The stream differs from the checkpoint (the saved counters and stream position) in the field "{{ .Labels.field }}". The exporter serves no KPIs until you resolve the mismatch as described in the runbook.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamIdentityBroken.md
           summary: 'Job {{ .Labels.job }}: the NATS stream does not match the exporter''s checkpoint, so the exporter has stopped counting events.'
         labels:
@@ -3947,7 +3952,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: sum by (job) (increase(bot_exporter_broker_lost_messages_total[1h])) > 0
+              expr: sum by (cluster, namespace, job) (increase(bot_exporter_broker_lost_messages_total[1h])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3991,7 +3996,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.
+          description: The usual cause is a power failure. The number includes only messages that the exporter had already counted, and they remain in the KPIs. An unknown number of unread messages may also be lost, and their events will never be counted.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerLostMessages.md
           summary: 'Job {{ .Labels.job }}: the NATS server lost its newest messages (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour), so KPIs may be too low.'
         labels:
@@ -4057,7 +4062,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "11"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.
+          description: The exporter has not yet processed all messages in the stream. The threshold is a backlog of 10000 messages, or any backlog if the exporter has made no progress for 15 minutes.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotExporterLagging.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} is behind the NATS stream (message backlog {{ with .Values.B }}{{ .Value | humanize }}{{ end }}): KPIs are out of date.'
         labels:
@@ -4121,7 +4126,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.
+          description: The exporter is not saving its counters to disk. After a crash, it would have to reprocess all messages since the last checkpoint. That works only if the stream still contains those messages.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotCheckpointStale.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the last checkpoint is {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 5 minutes).'
         labels:
@@ -4142,9 +4147,9 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                min by (job, basis) (max by (job, basis, slot) (bot_exporter_state_digest_sequence)
-                and stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
-                and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0)
+                min by (cluster, namespace, job, basis) (max by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence)
+                and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest) > 0
+                and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence) == 0)
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -4188,7 +4193,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "55"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: Replicas of job {{ .Labels.job }} had different states after processing stream message {{ with .Values.B }}{{ .Value }}{{ end }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.
+          description: Replicas of job {{ .Labels.job }} had different states after processing stream message {{ with .Values.B }}{{ .Value }}{{ end }}. Their states should be identical, because they use the same stream, configuration and pseudonymization key.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReplicasDiverged.md
           summary: 'Job {{ .Labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.'
         labels:
@@ -4252,7 +4257,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.
+          description: The exporter could not read or apply its configuration file, and is still using the previous configuration. Fix the file before the exporter restarts.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotConfigReloadFailed.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }} failed to reload its configuration file: the next restart may fail.'
         labels:
@@ -4316,7 +4321,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "46"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.
+          description: One of the two clocks is wrong. The exporter uses the NATS server's timestamps to place events in time, so event times may be wrong.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: its clock and the NATS server''s clock differ by {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} (threshold 1 minute).'
         labels:
@@ -4380,7 +4385,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "46"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.
+          description: NATS stored messages with future timestamps before its clock was corrected. Until real time reaches {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, the exporter does not close chats, start a new day, or remove users from rolling windows. Message totals still update.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBrokerClockOff.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: no chats will close until {{ with .Values.B }}{{ .Value | humanizeTimestamp }}{{ end }}, because the NATS server''s clock was ahead.'
         labels:
@@ -4401,7 +4406,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (job, setting) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin"}[5m])) > 0
+              expr: max by (cluster, namespace, job, setting) (last_over_time(bot_exporter_stream_advice{setting=~"subjects|origin"}[5m])) > 0
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -4445,7 +4450,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "18"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: The exporter looks healthy, but there is a problem with the "{{ .Labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.
+          description: The exporter looks healthy, but there is a problem with the "{{ .Labels.setting }}" setting of its NATS stream. The runbook explains how to check this setting.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotStreamUnread.md
           summary: 'Job {{ .Labels.job }}: the exporter is not receiving all events that bots publish, so KPIs are too low or not updating.'
         labels:
@@ -4509,12 +4514,77 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "57"
           dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
-          description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.
+          description: When the exporter reaches 100% of its limits.series setting, it counts new bots, channels and other label values together as __other__.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
           summary: 'Exporter {{ .Labels.instance }} of {{ with index .Labels "partition" }}partition {{ . }} of {{ end }}job {{ .Labels.job }}: the KPI metrics use {{ with .Values.B }}{{ .Value | printf "%.2g" | humanizePercentage }}{{ end }} of the series limit (threshold 90%).'
         labels:
           module: exporter
           severity: warning
+        isPaused: false
+      - uid: bot-series-near-limit-histograms
+        title: BotSeriesNearLimit histograms
+        condition: C
+        data:
+          - refId: A
+            relativeTimeRange:
+              from: 600
+              to: 0
+            datasourceUid: prometheus
+            model:
+              datasource:
+                type: prometheus
+                uid: prometheus
+              expr: group by (cluster, namespace, job) (last_over_time(bot_questions_total[5m]) unless on (cluster, namespace, job, partition) last_over_time(bot_response_seconds_count[5m]))
+              instant: true
+              intervalMs: 60000
+              maxDataPoints: 43200
+              range: false
+              refId: A
+          - refId: B
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: A
+              reducer: last
+              refId: B
+              type: reduce
+          - refId: C
+            relativeTimeRange:
+              from: 0
+              to: 0
+            datasourceUid: __expr__
+            model:
+              conditions:
+                - evaluator:
+                    params:
+                      - -1
+                    type: gt
+              datasource:
+                type: __expr__
+                uid: __expr__
+              expression: B
+              refId: C
+              type: threshold
+        noDataState: OK
+        execErrState: KeepLast
+        for: 15m
+        missing_series_evals_to_resolve: 1
+        annotations:
+          __dashboardUid__: bot-exporter
+          __panelId__: "57"
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ .Labels.job | urlquery }}
+          description: 'Prometheus probably scrapes only native histograms. Add always_scrape_classic_histograms: true to the scrape job. In Prometheus 2, the setting is scrape_classic_histograms.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}'
+          runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSeriesNearLimit.md
+          summary: 'Job {{ .Labels.job }}: Prometheus stores no classic histograms, so BotSilent and other alerts cannot fire.'
+        labels:
+          module: exporter
+          severity: warning
+          state: no_classic_histograms
         isPaused: false
       - uid: bot-receiver-lagging
         title: BotReceiverLagging
@@ -4529,7 +4599,7 @@ groups:
               datasource:
                 type: prometheus
                 uid: prometheus
-              expr: max by (job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120
+              expr: max by (cluster, namespace, job) (last_over_time(bot_exporter_receive_span_lag_seconds[5m])) > 120
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -4573,7 +4643,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "61"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: The receivers of job {{ .Labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.
+          description: The receivers of job {{ .Labels.job }} have stored spans in NATS, but the receiver that derives chats from them is overloaded or stuck. If the span stream deletes these spans before they are processed, their chats are lost.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLagging.md
           summary: 'Job {{ .Labels.job }}: the oldest unprocessed span is {{ with .Values.B }}{{ .Value | humanizeDuration }}{{ end }} old (threshold 2 minutes), so chats from traces are counted late.'
         labels:
@@ -4594,7 +4664,7 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                sum by (job) (sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
+                sum by (cluster, namespace, job) (sum without (reason) (last_over_time(bot_exporter_receive_lost_spans_total[1h])) > 0
                 and last_over_time(process_start_time_seconds[1h]) > time() - 3600
                 or sum without (reason) (increase(bot_exporter_receive_lost_spans_total[1h]))) > 0
               instant: true
@@ -4640,7 +4710,7 @@ groups:
           __dashboardUid__: bot-exporter
           __panelId__: "62"
           dashboard_url: http://localhost:3000/d/bot-exporter
-          description: The receivers of job {{ .Labels.job }} lost messages from the span stream (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.
+          description: The receivers of job {{ .Labels.job }} lost messages from the span stream (about {{ with .Values.B }}{{ .Value | printf "%.0f" }}{{ end }} in the last hour). Each message can hold several spans. The KPIs for this period will stay too low.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotReceiverLostSpans.md
           summary: 'Job {{ .Labels.job }}: accepted spans were lost, so chats from traces are missing from the KPIs.'
         labels:

@@ -1,0 +1,114 @@
+package rules
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
+
+// labeled returns the history with another target label.
+func (h history) labeled(name, value string) history {
+	h.History = slices.Clone(h.History)
+	for i, s := range h.History {
+		h.History[i].Metric = labels.NewBuilder(s.Metric).Set(name, value).Labels()
+	}
+	return h
+}
+
+func TestEveryAlertKeepsTheInstallationLabels(t *testing.T) {
+	for config, want := range map[string]string{
+		"{}":                                   "cluster namespace",
+		"replica_labels: [cluster]":            "namespace",
+		"installation_labels: [env, job, env]": "env",
+		"installation_labels: []":              "",
+	} {
+		cfg, err := decodeConfig(config)
+		require.NoError(t, err)
+		alerts, err := documentedRules(cfg)
+		require.NoError(t, err)
+		for _, a := range alerts {
+			got := slices.DeleteFunc([]string{"cluster", "env", "namespace"}, func(l string) bool { return !slices.Contains(a.Expr.Labels(), l) })
+			assert.Equal(t, want, strings.Join(got, " "), "%s with %s", a.uid(), config)
+			if want != "" && a.Name != "BotPartitionMissing" {
+				assert.NotContains(t, fmt.Sprint(a.expr, a.stateful, a.records), " (job", "%s combines installations", a.uid())
+			}
+		}
+		records, _, err := Rules(cfg)
+		require.NoError(t, err)
+		assert.NotRegexp(t, `namespace|\benv\b`, fmt.Sprint(records), "released recorded series keep their labels")
+	}
+}
+
+func TestInstallationLabelsMustBeTargetLabels(t *testing.T) {
+	for _, name := range []string{"", "bot", "partition", "severity", "window", "a, b", "__name__"} {
+		cfg := Defaults()
+		cfg.Installation = []string{"env", name}
+		assert.ErrorContains(t, cfg.validate(), "installation_labels[1]", name)
+	}
+}
+
+func TestBusyInstallationDoesNotHideTheIncidentOfAnother(t *testing.T) {
+	for label, config := range map[string]string{"cluster": "{}", "namespace": "{}", "env": "installation_labels: [env]"} {
+		broken := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).labeled(label, "one")
+		healthy := handoverBot(t, "a", 4000, 0.1).labeled(label, "another")
+
+		alerts := history{slices.Concat(broken.History, healthy.History)}.afterOnset(t, config, 6)
+
+		require.Len(t, alerts, 1, label)
+		assert.Equal(t, "one", alerts[0].Labels.Get(label))
+		assert.Contains(t, alerts[0].Annotation(t, "summary", afterEpoch(onset+5*time.Hour)), "20 of 40 chats")
+		if config == "{}" {
+			assert.Contains(t, alerts[0].Annotation(t, "description", alerts[0].From), "The "+label+" is one.")
+		}
+	}
+}
+
+func TestAlertsOnTargetsFireForTheRightNamespaces(t *testing.T) {
+	const (
+		a, b   = `namespace="a"`, `namespace="b"`
+		budget = "budgets: [{amount: 10}]"
+	)
+	exporter := func(labels string, firstEvent, partitions int) string {
+		return fmt.Sprintf("bot_exporter_ready{%s} 1x40; bot_exporter_first_event_timestamp_seconds{%[1]s} %dx40; "+
+			"bot_exporter_partitions{%[1]s} %[3]dx40;", labels, firstEvent, partitions)
+	}
+	spends := func(labels string, cost int) string {
+		return fmt.Sprintf(`bot_llm_calls_total{%s} 1x40; %s{%[1]s,currency="USD"} %[3]dx40;`, labels, collectors.LLMMonthCost.Name, cost)
+	}
+	pair := exporter(a+`,replica="0"`, 5, 1) + exporter(a+`,replica="1"`, 5, 1)
+	for name, c := range map[string]struct {
+		alert, config, series string
+		want                  []string
+	}{
+		"one is down":        {"BotExporterDown", "{}", exporter(a, 5, 1) + "bot_exporter_ready{" + b + "} 1x10", []string{"b"}},
+		"spread partitions":  {"BotPartitionMissing", "{}", exporter(a+`,partition="0"`, 5, 2) + exporter(b+`,partition="1"`, 6, 2), nil},
+		"missing partition":  {"BotPartitionMissing", "{}", exporter(a+`,partition="0"`, 5, 2), []string{"a"}},
+		"Prometheus pair":    {"BotCountedTwice", "{}", pair, []string{"a"}},
+		"partly merged pair": {"BotCountedTwice", "replica_labels: [instance]", pair, []string{"a"}},
+		"merged pair":        {"BotCountedTwice", "replica_labels: [replica]", pair, nil},
+		"replicas":           {"BotCountedTwice", "{}", exporter(a+`,x="1",pod="0"`, 5, 1) + exporter(a+`,x="1",pod="1"`, 5, 1), []string{"a"}},
+		"separate copies":    {"BotCountedTwice", "{}", exporter(a, 5, 1) + exporter(b, 5, 1), nil},
+		"other streams":      {"BotCountedTwice", "{}", exporter(`team="x"`, 5, 1) + exporter(`team="y"`, 6, 1), nil},
+		"empty streams":      {"BotCountedTwice", "{}", exporter(`team="x"`, 0, 1) + exporter(`team="y"`, 0, 1), nil},
+		"equal partitions":   {"BotCountedTwice", "{}", exporter(`partition="0"`, 5, 2) + exporter(`partition="1"`, 5, 2), nil},
+		"budget of one":      {"BotBudgetExceeded", budget, spends(a, 12), []string{"a"}},
+		"budget of both":     {"BotBudgetExceeded", budget, spends(a, 6) + spends(b, 6), []string{""}},
+		"no classic histogram": {"BotSeriesNearLimit", "{}", "bot_questions_total{" + a + "} 0x40; bot_questions_total{" + b + "} 0x40; " +
+			"bot_response_seconds_count{" + a + "} 0x40", []string{"b"}},
+	} {
+		h := firingCase{interval: "1m", series: c.series}.history(t)
+		var got []string
+		for _, alert := range h.evaluate(t, rulesNamed(t, c.alert, c.config), 0, 40*time.Minute, time.Minute) {
+			got = append(got, alert.Labels.Get("namespace"))
+		}
+		assert.Equal(t, c.want, got, name)
+	}
+}
