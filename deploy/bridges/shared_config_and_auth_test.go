@@ -21,15 +21,19 @@ import (
 func TestBridgesShareIdenticalCommonPart(t *testing.T) {
 	files, err := filepath.Glob("*/*.yaml")
 	require.NoError(t, err)
-	require.Len(t, files, len(platforms))
+	names := []string{"nats"}
+	for _, p := range platforms {
+		names = append(names, p.name)
+	}
+	require.Len(t, files, len(names))
 	common := func(name string) string {
 		const marker = "# The rest of this file is the same in every bridge, except for the bridge's name.\n"
 		_, text, found := strings.Cut(string(read(t, filepath.Join(name, name+".yaml"))), marker)
 		require.True(t, found, name)
 		return strings.NewReplacer(`"/`+name+`"`, `"/NAME"`, "dead."+name+".", "dead.NAME.").Replace(text)
 	}
-	for _, p := range platforms {
-		assert.Equal(t, common(platforms[0].name), common(p.name), p.name)
+	for _, name := range names {
+		assert.Equal(t, common(names[0]), common(name), name)
 	}
 }
 

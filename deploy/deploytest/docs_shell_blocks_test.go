@@ -45,7 +45,7 @@ func TestDocsWorkAsPasted(t *testing.T) {
 	clone, err := filepath.Abs(root)
 	require.NoError(t, err)
 	path := filepath.Dir(proctest.Program(t))
-	for _, tool := range []string{"NATS_SERVER", "NATS_CLI", "PROMETHEUS"} {
+	for _, tool := range []string{"NATS_SERVER", "NATS_CLI", "PROMETHEUS", "BENTO"} {
 		path += ":" + filepath.Dir(proctest.Tool(t, tool))
 	}
 	generator := t.TempDir()
