@@ -49,6 +49,7 @@ type Status struct {
 	DoubleCounted    []string         // bots whose chats arrived both as traces and as events within the last hour
 	ClockWarnings    []string         // a warning for each bot that sent implausible timestamps within the last hour
 	CheckpointFailed bool             // whether the last attempt to write a checkpoint failed
+	AllRejected      bool             // whether the engine has caught up and all recent events were invalid
 
 	stream          stream.Info
 	firstSeq        uint64 // the start of the stream when checkFilteredBatch last asked for it
@@ -150,6 +151,7 @@ func (e *Engine) statusLocked() Status {
 	s.ClockWarnings = e.mistakes.Warnings(mistakes.Timestamps, e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
 	s.CheckpointFailed = e.checkpointer.unsaved.Load()
+	s.AllRejected = s.CaughtUp && e.allRejected()
 	return s
 }
 
@@ -251,6 +253,7 @@ func (e *Engine) updateCatchUp(pending uint64) {
 	if s.CaughtUp {
 		s.Phase = PhaseLive
 		s.Reason = ""
+		e.warnIfAllRejected()
 		return
 	}
 	if reached {

@@ -49,6 +49,7 @@ type Engine struct {
 	position        stream.Position
 	history         appliedHistory
 	rejects         rejectHistory
+	rejectionRun    rejectionRun
 	mistakes        *mistakes.Detector
 	traceSummaries  tracesummary.Board
 	baselinesFull   bool // whether the engine has warned about the bound on baselines
@@ -177,11 +178,15 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		switch {
 		case result.reject != nil:
 			e.rejects.add(m, *result.reject, e.log)
+			e.rejectionRun.length++
 			e.mistakes.ObserveRejected(result.reject, result.misnamed, m.Time)
 		case result.event.IsTick():
 			e.traceSummaries.AddMessage(m.Header, m.Time)
-		case e.partition != nil:
-			e.partition.check(m, &result.event)
+		default:
+			e.rejectionRun = rejectionRun{afterValid: true}
+			if e.partition != nil {
+				e.partition.check(m, &result.event)
+			}
 		}
 		if e.set.Clock() == 0 && e.status.stream.First > 1 {
 			e.recorder.StartsLate(m.Time)

@@ -15,12 +15,14 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 func healthCommand(app *kingpin.Application) (string, cli.Command) {
 	const defaultURL = "http://127.0.0.1:9850"
 	cmd := app.Command("health", "Check whether a running exporter is ready.\n\n"+
-		"Use this command as a health check in containers that have no HTTP client such as curl.\n\n"+
+		"Use this command as a health check in containers that have no HTTP client such as curl. If all recent events were "+
+		"rejected, the exporter is still ready, and the command prints a warning to standard error.\n\n"+
 		"Exits with 1 if the exporter is unreachable or responds with a status other than 200.")
 	address := cmd.Arg("url", "Address (host:port) or URL of the exporter. If the URL has no path, /-/ready is requested. If you omit "+
 		"this argument, the address in BOT_EXPORTER_WEB_LISTEN_ADDRESS is used, or else http://127.0.0.1:9850.").
@@ -40,7 +42,7 @@ func healthCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		return 0, checkHealth(ctx, client, target.String(), *timeout, std.Out)
+		return 0, checkHealth(ctx, client, target.String(), *timeout, std)
 	}
 }
 
@@ -56,7 +58,7 @@ func exporterURL(text string) string {
 	return text
 }
 
-func checkHealth(ctx context.Context, client *http.Client, address string, timeout time.Duration, out io.Writer) error {
+func checkHealth(ctx context.Context, client *http.Client, address string, timeout time.Duration, std cli.Stdio) error {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
 	request, err := http.NewRequestWithContext(ctx, http.MethodGet, address, http.NoBody)
@@ -68,6 +70,9 @@ func checkHealth(ctx context.Context, client *http.Client, address string, timeo
 		return explainRequestError(address, timeout, err)
 	}
 	defer response.Body.Close()
+	if warning := response.Header.Get(web.WarningHeader); warning != "" {
+		std.Warn(warning)
+	}
 	const maxResponseBytes = 4 << 10
 	text, err := io.ReadAll(io.LimitReader(response.Body, maxResponseBytes))
 	if err != nil {
@@ -76,7 +81,7 @@ func checkHealth(ctx context.Context, client *http.Client, address string, timeo
 	if response.StatusCode != http.StatusOK {
 		return fmt.Errorf("%s: %s", response.Status, text)
 	}
-	_, err = out.Write(text)
+	_, err = std.Out.Write(text)
 	return err
 }
 

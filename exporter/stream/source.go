@@ -82,6 +82,10 @@ type Advice struct {
 // that the stream does not store.
 const AdviceSubjects = "subjects"
 
+// BridgeAdvice tells users how to count the messages that their bots already publish.
+const BridgeAdvice = "if your bots use their own subjects or format, convert their messages with the bridge in " +
+	"deploy/bridges/nats/README.md"
+
 // ErrNoStream means that the broker has no stream with the configured name.
 var ErrNoStream = fmt.Errorf("stream does not exist")
 

@@ -130,11 +130,17 @@ func healthy(e Engine) http.HandlerFunc {
 	}
 }
 
+// WarningHeader is the header in which /-/ready reports a problem that does not affect readiness. Scripts may compare the body.
+const WarningHeader = "Bot-Exporter-Warning"
+
 // ready returns the readiness handler, which responds with 200 while the KPIs are complete and up
 // to date.
 func ready(e Engine) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		status := e.Status()
+		if status.AllRejected {
+			w.Header().Set(WarningHeader, "all recent events were rejected: "+exporter.AllRejectedRemedy)
+		}
 		if ok, why := status.Ready(); !ok {
 			http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)
 			return

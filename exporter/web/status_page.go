@@ -59,6 +59,7 @@ type statusPageData struct {
 	UnstoredRequests string          // number of requests that the HTTP receiver failed to store; empty if there were none
 
 	Rejects          []exporter.Rejected
+	AllRejectedFix   string // advice for a stream whose events are all rejected
 	DoubleCountFix   string // advice for chats that are counted twice
 	RejectedRequests string // summary of the requests that the HTTP receiver rejected for a bad token or path
 	Warnings         []string
@@ -92,6 +93,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		defer kpis.release()
 		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubleCountHint,
 			Mistakes: g.engine.EventMistakes(), HasReport: o.Report != nil, Dashboards: dashboards}
+		data.AllRejectedFix = exporter.AllRejectedRemedy
 		data.Receiver = o.Receiver
 		data.SendCommand = o.SendCommand
 		data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)

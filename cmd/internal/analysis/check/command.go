@@ -122,8 +122,9 @@ type checker struct {
 	out                     io.Writer
 	json                    *checkJSON // collects the output instead of out; nil unless the format is JSON
 	events, rejected, hints int
-	strict                  bool   // hints with lint.Finding.Strict make the command fail
-	firstStrictHint         string // with its position; empty if there is none
+	strict                  bool                 // hints with lint.Finding.Strict make the command fail
+	firstStrictHint         string               // with its position; empty if there is none
+	rejectedByReason        map[event.Reason]int // does not include rejected spans
 	hasAdvisoryHint         bool
 	filter                  eventFilter
 	kpis                    collectors.Config
@@ -172,6 +173,17 @@ func (c *checker) run(w io.Writer, format string, check func() error) error {
 func (c *checker) failed() bool { return c.rejected > 0 || c.failedOnHint() }
 
 func (c *checker) failedOnHint() bool { return c.strict && c.firstStrictHint != "" }
+
+// countRejection adds a rejected message to the totals. A receiver's report stands for several events.
+func (c *checker) countRejection(rejection lint.Finding) {
+	n := max(1, int(rejection.Refused))
+	c.rejected += n
+	c.events += n - 1
+	if c.rejectedByReason == nil {
+		c.rejectedByReason = map[event.Reason]int{}
+	}
+	c.rejectedByReason[rejection.Reason] += n
+}
 
 // countHint adds a hint to the totals.
 func (c *checker) countHint(where position, hint lint.Finding) {
@@ -252,8 +264,7 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 	for _, f := range findings {
 		if f.Reason != 0 {
 			reject = &event.Reject{Reason: f.Reason, Field: f.Field, ReceiverRejected: f.Refused}
-			c.rejected += max(1, int(f.Refused))
-			c.events += max(1, int(f.Refused)) - 1
+			c.countRejection(f)
 		} else {
 			c.countHint(where, f)
 		}

@@ -4,6 +4,8 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
@@ -11,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter"
 )
 
 // position says where a message is in the input. The zero value stands for the input as a whole.
@@ -67,8 +70,22 @@ func (c *checker) printLine(format string, args ...any) {
 	c.writeErr = cmp.Or(c.writeErr, err)
 }
 
-// printTotals prints the warnings about the event times, and a last line with the totals.
+// warnIfAllRejected prints the reasons and the remedy if the input consists of events, none of which is valid.
+func (c *checker) warnIfAllRejected(w io.Writer) {
+	mayHaveValid := c.events > c.rejected || c.filter.excluded > 0
+	if mayHaveValid || len(c.rejectedByReason) == 0 || c.plainTextErr != nil {
+		return
+	}
+	var reasons []string
+	for _, reason := range slices.Sorted(maps.Keys(c.rejectedByReason)) {
+		reasons = append(reasons, fmt.Sprintf("%d %s", c.rejectedByReason[reason], reason))
+	}
+	fmt.Fprintf(w, "all events were rejected (%s): %s\n", strings.Join(reasons, ", "), exporter.AllRejectedRemedy)
+}
+
+// printTotals prints the warnings about the input as a whole, and a last line with the totals.
 func (c *checker) printTotals(w io.Writer) {
+	c.warnIfAllRejected(w)
 	if !c.explainEach { // With --explain, printSummary has already warned about the event times.
 		if text := c.clock.OrderWarning(); text != "" { // The other commands sort the file themselves.
 			fmt.Fprintf(w, "warning for replay: %s\n", text)
