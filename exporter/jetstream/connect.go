@@ -182,7 +182,9 @@ func (c *Config) observe(o *nats.Options) {
 	if log == nil {
 		log = slog.New(slog.DiscardHandler)
 	}
+	var lastAttempt string // why the last attempt to connect failed; the client runs its callbacks one at a time
 	onConnect := func(nc *nats.Conn) {
+		lastAttempt = ""
 		server := nc.ConnectedUrlRedacted()
 		if c.Embedded != nil { // an in-process connection has no URL
 			server = c.Embedded.URL()
@@ -192,8 +194,8 @@ func (c *Config) observe(o *nats.Options) {
 			c.Observer.Connected(server)
 		}
 	}
-	onError := func(err error) {
-		log.Warn("NATS connection error", "err", err)
+	onError := func(level slog.Level, err error) {
+		log.Log(context.Background(), level, "NATS connection error", "err", err)
 		if c.Observer.Failed != nil {
 			c.Observer.Failed(err)
 		}
@@ -210,8 +212,15 @@ func (c *Config) observe(o *nats.Options) {
 			c.Observer.Disconnected(err)
 		}
 	}
-	o.ReconnectErrCB = func(_ *nats.Conn, err error) { onError(err) }
-	o.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) { onError(err) }
+	o.ReconnectErrCB = func(_ *nats.Conn, err error) {
+		level := slog.LevelWarn
+		if err.Error() == lastAttempt { // repetitions would bury the advice in the log
+			level = slog.LevelDebug
+		}
+		lastAttempt = err.Error()
+		onError(level, err)
+	}
+	o.AsyncErrorCB = func(_ *nats.Conn, _ *nats.Subscription, err error) { onError(slog.LevelWarn, err) }
 	o.ClosedCB = func(nc *nats.Conn) {
 		err := nc.LastError()
 		if err == nil {

@@ -209,3 +209,19 @@ func TestEveryAPIClientHasTheRequestTimeout(t *testing.T) {
 		require.Equal(t, requestTimeout, js.Options().DefaultTimeout, a)
 	}
 }
+
+func TestRepeatedConnectionErrorIsLoggedOncePerOutage(t *testing.T) {
+	t.Parallel()
+	var log strings.Builder
+	var w watcher
+	var o nats.Options
+	c := Config{Logger: slog.New(slog.NewTextHandler(&log, nil)), Observer: w.observer()}
+	c.observe(&o)
+	for range 2 {
+		o.ReconnectErrCB(nil, nats.ErrNoServers)
+		o.ReconnectErrCB(nil, nats.ErrNoServers)
+		o.ReconnectedCB(nil)
+	}
+	require.Equal(t, 2, strings.Count(log.String(), "NATS connection error"))
+	require.Len(t, w.failed, 4)
+}

@@ -121,8 +121,8 @@ func (s *Source) infoWithin(ctx context.Context, timeout time.Duration) (*jetstr
 	case errors.Is(err, jetstream.ErrStreamNotFound):
 		return nil, fmt.Errorf("%w: %s%s", stream.ErrNoStream, s.opts.Stream, s.opts.API.location())
 	case errors.Is(err, nats.ErrNoResponders):
-		return nil, fmt.Errorf("JetStream is not responding%s; check that JetStream is enabled, and that --nats.jetstream-domain and "+
-			"--nats.jetstream-prefix are correct: %w", s.opts.API.location(), err)
+		return nil, fmt.Errorf("JetStream is not responding%s; check that JetStream is enabled (nats-server -js), and that "+
+			"--nats.jetstream-domain and --nats.jetstream-prefix are correct: %w", s.opts.API.location(), err)
 	case err != nil:
 		return nil, fmt.Errorf("failed to get information about stream %s%s: %w", s.opts.Stream, s.opts.API.location(), err)
 	}
