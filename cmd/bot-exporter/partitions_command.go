@@ -20,6 +20,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
@@ -65,6 +66,10 @@ func partitionsCommand(app *kingpin.Application) (string, cli.Command) {
 		mappings, err := partition.Mappings(p.Published, p.Prefix, p.Count)
 		if err != nil {
 			return 2, fmt.Errorf("--nats.subjects: %w", err)
+		}
+		if !jetstream.AreReserved(p.Published...) {
+			std.Warn(fmt.Sprintf("with the subject mapping, subscribers of %s no longer receive their messages; %s",
+				strings.Join(p.Published, " "), stream.BridgeAdvice))
 		}
 		connection := broker.ConnectionConfig("bot-exporter partitions", nil)
 		if *create {

@@ -3,7 +3,12 @@ package jetstream
 import (
 	"context"
 	"errors"
+	"fmt"
 	"time"
+
+	"github.com/nats-io/nats.go/jetstream"
+
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // ensure creates the stream if it is missing. A cluster that is still starting may have too few
@@ -26,6 +31,10 @@ func (s *Source) ensure(ctx context.Context) error {
 		settings.Replicas = 1
 		created, err = EnsureStream(ctx, s.nc, settings)
 	}
+	if errors.Is(err, &jetstream.APIError{ErrorCode: codeOverlap}) {
+		return fmt.Errorf("%w; if that stream already has events in the exporter's schema, read it with --nats.stream; %s",
+			err, stream.BridgeAdvice)
+	}
 	if err != nil || !created {
 		return err
 	}
@@ -35,6 +44,9 @@ func (s *Source) ensure(ctx context.Context) error {
 		settings.Subjects = info.Config.Subjects
 	}
 	s.opts.Logger.Info("created stream", "stream", settings.Name, "subjects", settings.Subjects, "domain", domain)
+	if s.opts.OnCreate != nil {
+		s.opts.OnCreate()
+	}
 	if domain != "" && s.opts.API == (API{}) {
 		s.opts.Logger.Warn("created the stream in the connected server's JetStream domain; "+
 			"if events are published to a different domain, delete the stream and set --nats.jetstream-domain",

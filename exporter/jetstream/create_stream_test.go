@@ -161,7 +161,7 @@ func TestEnsureStreamLeavesExistingStreamUnchanged(t *testing.T) {
 	require.Equal(t, "num_replicas", r.Advice[0].Setting)
 
 	_, err = EnsureStream(t.Context(), nc, StreamSettings{Name: "other", Subjects: []string{"bot.>"}})
-	require.ErrorContains(t, err, "failed to create stream other: its subjects bot.> overlap with EV; change the subjects of either stream")
+	require.ErrorContains(t, err, "failed to create stream other: its subjects bot.> overlap with EV; choose subjects that nothing else uses")
 	require.Equal(t, []string{streamName}, StreamsOn(t.Context(), api(t, nc), []string{"bot.events.a", "bot.events.b", "none"}))
 }
 

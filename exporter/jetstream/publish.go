@@ -64,7 +64,8 @@ func (p *Publisher) explain(err error) error {
 	var apiErr *jetstream.APIError
 	switch {
 	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, jetstream.ErrNoStreamResponse):
-		return fmt.Errorf("no stream is configured for the event's NATS subject; create a stream, or correct --nats.subjects: %w", err)
+		return fmt.Errorf("no stream is configured for the event's NATS subject; create a stream for bot.events.>, "+
+			"or correct --nats.subjects: %w", err)
 	case errors.As(err, &apiErr) && apiErr.ErrorCode == codeOtherStream:
 		return fmt.Errorf("the event's subject belongs to a stream other than %s; correct --nats.stream or --nats.subjects: %w", p.Stream, err)
 	}

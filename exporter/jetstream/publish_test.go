@@ -16,7 +16,7 @@ func TestPublisherDeduplicatesAndExplainsFailures(t *testing.T) {
 	s := create(t, nc)
 	for _, c := range []struct{ stream, subject, wantText string }{
 		{"", "bot.events.a", ""}, {streamName, "bot.events.a", ""},
-		{"", "elsewhere", "no stream is configured for the event's NATS subject; create a stream, or correct --nats.subjects"},
+		{"", "elsewhere", "no stream is configured for the event's NATS subject; create a stream for bot.events.>, or correct --nats.subjects"},
 		{"OTHER", "bot.events.a", "belongs to a stream other than OTHER; correct --nats.stream or --nats.subjects"},
 	} {
 		p, err := NewPublisher(nc)

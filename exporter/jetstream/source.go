@@ -35,6 +35,7 @@ type Options struct {
 	OnCreateConsumer func(string)
 
 	Create       *StreamSettings // settings for creating a missing stream; nil disables creation
+	OnCreate     func()          // if set, is called after the Source has created the stream
 	MaxEventSize int             // maximum event size in bytes, for creating and inspecting the stream
 	Recreate     bool            // create a missing stream even if the checkpoint refers to it, accepting the loss of its messages
 	Report       func(Report)    // if set, receives the result of the inspection in every Open and Check
@@ -140,8 +141,7 @@ func (s *Source) open(ctx context.Context, at stream.Position) (info stream.Info
 	}
 	verified, err := s.verify(ctx, at)
 	if errors.Is(err, stream.ErrNoStream) && at.Created.IsZero() && s.opts.Create == nil {
-		err = fmt.Errorf("%w; create the stream, for example with serve --nats.create-stream, or set --nats.jetstream-domain if it is in "+
-			"another JetStream domain", err)
+		err = fmt.Errorf("%w; %s", err, missingStreamAdvice(s.opts.Subjects))
 	}
 	if errors.Is(err, stream.ErrNoStream) && !at.Created.IsZero() {
 		err = fmt.Errorf("%w, but the exporter has already counted it up to message %d; "+

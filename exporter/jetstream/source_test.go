@@ -295,7 +295,8 @@ func TestCheckRejectsInterestRetention(t *testing.T) {
 	s, err := NewSource(nc, Options{Stream: streamName, Report: func(Report) {}})
 	require.NoError(t, err)
 	require.EqualError(t, errorOf(s.Check(t.Context(), after(0))),
-		"unsupported retention policy: stream EV uses Interest retention, expected Limits; create the stream with limits retention")
+		"unsupported retention policy: stream EV uses Interest retention, expected Limits; "+
+			"create a stream for bot.events.> with limits retention")
 }
 
 func TestCloseFailsOnlyIfTheConsumerRemains(t *testing.T) {

@@ -106,7 +106,7 @@ func EnsureStream(ctx context.Context, nc *nats.Conn, s StreamSettings) (created
 	case errors.Is(err, jetstream.ErrStreamNameAlreadyInUse):
 		return false, nil // another client created it first
 	case errors.As(err, &apiErr) && apiErr.ErrorCode == codeOverlap:
-		return false, fmt.Errorf("failed to create stream %s: its subjects %s overlap with %s; change the subjects of either stream: %w",
+		return false, fmt.Errorf("failed to create stream %s: its subjects %s overlap with %s; choose subjects that nothing else uses: %w",
 			s.Name, strings.Join(s.Subjects, " "), cmp.Or(strings.Join(StreamsOn(ctx, js, s.Subjects), " "), "another stream"), err)
 	case errors.As(err, &apiErr) && apiErr.ErrorCode == codeMaxBytesRequired:
 		return false, fmt.Errorf("failed to create stream %s: the NATS account requires a size limit; set --nats.create-max-bytes: %w",
@@ -228,7 +228,7 @@ func DeclaresSync(c *jetstream.StreamConfig) bool { return c.Metadata["sync_inte
 // size in bytes. The only possible error is ErrRetention.
 func Advise(c *jetstream.StreamConfig, maxEvent int) ([]stream.Advice, error) {
 	if c.Retention != jetstream.LimitsPolicy {
-		return nil, fmt.Errorf("%w: stream %s uses %s retention, expected Limits; create the stream with limits retention",
+		return nil, fmt.Errorf("%w: stream %s uses %s retention, expected Limits; create a stream for bot.events.> with limits retention",
 			ErrRetention, c.Name, c.Retention)
 	}
 	var out []stream.Advice

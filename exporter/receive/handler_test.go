@@ -130,7 +130,8 @@ func TestSendersMustRetryWithoutNATSOrStream(t *testing.T) {
 		}
 		resp := r.post("/", customEvent)
 		require.Equal(t, retryAfter, resp.Header().Get("Retry-After"))
-		require.Regexp(t, `events were not stored: (no stream has the subject other.events.> \(create a stream, or set --nats.subjects\)|not connected to NATS); retry the request\n`, resp.Body.String())
+		require.Regexp(t, `events were not stored: (no stream has the subject other.events.> `+
+			`\(create a stream for bot.events.>, or correct --nats.subjects\)|not connected to NATS); retry the request\n`, resp.Body.String())
 		require.NoError(t, r.Server.Close())
 	}
 	require.Equal(t, http.StatusOK, r.do(http.MethodGet, "/-/healthy", "").Code)

@@ -257,6 +257,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	} else {
 		seedBaselines()
 	}
+	d.warnAboutSharedTickSubject()
 	background.Go(func() { d.publishTicks(ctx, source, engine) })
 
 	// Run the engine until ctx is canceled. Log limiting is turned off before the engine stops, so

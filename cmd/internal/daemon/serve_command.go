@@ -54,7 +54,9 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 	f := &serveFlags{settings: cli.AddSettingFlags(c), logs: cli.AddLogFlags(c, "info"), broker: cli.AddNATSFlags(c)}
 	f.settings.AddRuntimeFlags(c, f.logs)
 	f.partition = cli.AddPartitionFlags(c)
-	f.create = c.Flag("nats.create-stream", "Create the stream with the recommended settings if it does not exist.").Bool()
+	f.create = c.Flag("nats.create-stream", "Create the stream with the recommended settings if it does not exist. Use this "+
+		"flag only for subjects that are reserved for the exporter, such as the default bot.events.>. On request-reply subjects, a "+
+		"stream answers before your bots do, until you delete it with \"nats stream rm STREAM\".").Bool()
 	f.replicas = c.Flag("nats.create-replicas", "Number of replicas for a stream that --nats.create-stream creates: 1 to 5, or auto. "+
 		"With auto, the stream gets 3 replicas in a cluster of three "+
 		"or more servers, and 1 otherwise.").Default("auto").Enum("auto", "1", "2", "3", "4", "5")
@@ -65,7 +67,8 @@ func addServeFlags(c cli.FlagSet) *serveFlags {
 	f.maxAge = cli.AddMaxAgeFlag(c, maxAgeHelp)
 	tick := c.Flag("nats.tick", "How often to publish a tick to the stream, such as 1m. A tick is an empty message that advances the "+
 		"exporter's clock, so that chats time out and days end even if no events arrive. 0s disables ticks. The default applies "+
-		"to an external server. With --nats.embedded and without this flag, a tick is published after every minute without events.")
+		"to an external server. With --nats.embedded and without this flag, a tick is published after every minute without events. "+
+		"Subscribers of --nats.subjects receive the ticks too, so enable ticks only on subjects that are reserved for the exporter.")
 	f.tickIsSet = trackSet(tick)
 	f.tick = tick.Default("0s").PlaceHolder("DURATION").Duration()
 	f.embedded = c.Flag("nats.embedded", "Run a NATS server with JetStream in this process instead of connecting to an external server.").
@@ -180,6 +183,7 @@ func (f *serveFlags) newDaemon(std cli.Stdio) (*daemon, error) {
 		n, _ := strconv.Atoi(*f.replicas) // "auto" yields 0, which selects the replica count by cluster size.
 		d.source.Create = &jetstream.StreamSettings{Name: source.Stream, Subjects: source.Subjects, Replicas: n, MaxBytes: f.maxBytes(),
 			MaxAge: d.maxAge}
+		d.source.OnCreate = d.warnAboutCapturedSubjects
 	}
 	if *f.embedded {
 		d.embedded = embeddedConfig(*f.storage, *f.address, log.Logger)

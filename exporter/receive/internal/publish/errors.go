@@ -63,9 +63,9 @@ func (p *Publisher) explain(err error) error {
 	case errors.Is(err, nats.ErrNoResponders), errors.Is(err, api.ErrNoStreamResponse):
 		if p.nc.ConnectedClusterName() != "" { // in a cluster, a leaderless stream looks like a missing stream
 			return fmt.Errorf("%w responded on %s.>: either the NATS cluster is electing a stream leader, which takes a few "+
-				"seconds, or no stream has this subject (create a stream, or set --nats.subjects)", ErrNoStream, p.subject)
+				"seconds, or no stream has this subject (create a stream for bot.events.>, or correct --nats.subjects)", ErrNoStream, p.subject)
 		}
-		return fmt.Errorf("%w has the subject %s.> (create a stream, or set --nats.subjects)", ErrNoStream, p.subject)
+		return fmt.Errorf("%w has the subject %s.> (create a stream for bot.events.>, or correct --nats.subjects)", ErrNoStream, p.subject)
 	case errors.Is(err, context.DeadlineExceeded):
 		return fmt.Errorf("JetStream has not acknowledged any message for %s (check whether its disk is full or slow)", AckTimeout)
 	case errors.Is(err, &api.APIError{ErrorCode: errCodeNoStorage}):

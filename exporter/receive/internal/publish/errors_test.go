@@ -17,7 +17,8 @@ func TestErrorsTellTheOperatorWhatToCheck(t *testing.T) {
 	b := receivetest.Start(t)
 	p := newPublisher(t, b.Conn)
 	require.ErrorIs(t, p.explain(api.ErrNoStreamResponse), ErrNoStream)
-	require.EqualError(t, p.explain(nats.ErrNoResponders), "no stream has the subject bot.events.> (create a stream, or set --nats.subjects)")
+	require.EqualError(t, p.explain(nats.ErrNoResponders),
+		"no stream has the subject bot.events.> (create a stream for bot.events.>, or correct --nats.subjects)")
 	require.ErrorContains(t, p.explain(context.DeadlineExceeded), "has not acknowledged any message for 5s")
 	require.ErrorContains(t, p.explain(&api.APIError{ErrorCode: 10023}), "out of storage")
 	require.EqualError(t, p.explain(io.EOF), "JetStream: EOF")
