@@ -51,7 +51,8 @@ func TestCheckErasesTheProgressBarBeforeEachLine(t *testing.T) {
 	shown, _ := io.ReadAll(screen)
 	require.Equal(t, 1, <-code)
 	require.Contains(t, string(shown), "\r\x1b[Kline 1: ")
-	require.Contains(t, string(shown), "\r\x1b[K1 event, 1 rejected, 0 hints")
+	require.Contains(t, string(shown), "\r\x1b[Kall events were rejected (1 not_cloudevent): ")
+	require.Contains(t, string(shown), "\r\n1 event, 1 rejected, 0 hints")
 }
 
 func TestBackupIsNotWrittenToATerminal(t *testing.T) {

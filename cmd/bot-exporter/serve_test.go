@@ -120,7 +120,9 @@ func TestServeWaitsForOrCreatesAMissingStream(t *testing.T) {
 	d.Until("the error is reported", func() bool {
 		status, text := d.Get("/-/ready")
 		return status == 503 && text == "not ready: no_stream: stream does not exist: OTHER; "+
-			"create the stream, for example with serve --nats.create-stream, or set --nats.jetstream-domain if it is in another JetStream domain\n"
+			"name an existing stream with --nats.stream, or set --nats.jetstream-domain if it is in another JetStream domain; "+
+			"a new stream would answer any requests on its subjects before your bots do, so if your bots use their own subjects or "+
+			"format, convert their messages with the bridge in deploy/bridges/nats/README.md\n"
 	})
 	_, err = js.StreamInfo("OTHER")
 	require.Error(t, err)

@@ -60,7 +60,7 @@ func TestHubStreamIsReadThroughLeafNode(t *testing.T) {
 	}
 	err := at(API{}).open(t.Context())
 	require.ErrorIs(t, err, stream.ErrNoStream)
-	require.ErrorContains(t, err, "--nats.create-stream")
+	require.ErrorContains(t, err, "name an existing stream with --nats.stream")
 	require.ErrorContains(t, err, "--nats.jetstream-domain")
 	require.ErrorContains(t, at(API{Domain: "nowhere"}).open(t.Context()), "in domain nowhere")
 

@@ -93,6 +93,7 @@ func TestOperationsReportAMissingStream(t *testing.T) {
 	require.ErrorIs(t, lease.Release(t.Context()), jetstream.ErrStreamNotFound)
 
 	missing := stream.ErrNoStream.Error() + ": EV"
+	s = newSource(t, nc, "bot.events.>")
 	require.EqualError(t, errorOf(s.Open(t.Context(), after(0))), missing+"; create the stream, for example with serve --nats.create-stream, "+
 		"or set --nats.jetstream-domain if it is in another JetStream domain")
 	counted := stream.Position{Created: fakeCreated, Applied: stream.Applied{Seq: 7, Count: 5}}
