@@ -51,7 +51,7 @@ func TestContainerCompose(t *testing.T) {
 	require.Contains(t, proctest.Run(t, exec.Command("bash", "-c", blocks[len(blocks)-1])), "202 Accepted")
 	prometheus := proctest.Server{Address: "127.0.0.1:9090"}
 	for query, want := range map[string]string{
-		`count(bot_exporter_applied_sequence > 0)`:               "5",
+		`count(sum by (job, instance) (bot_events_total) > 0)`:   "5",
 		`sum(bot_exporter_receive_events_total)`:                 "1",
 		`sum(bot_messages_total{job="bot-exporter",bot="mine"})`: "1",
 	} {

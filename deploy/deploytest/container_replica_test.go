@@ -45,7 +45,7 @@ func TestContainerReplica(t *testing.T) {
 		t.Helper()
 		proctest.Until(t, service+" has counted everything", func() bool {
 			counted = page(service)
-			return proctest.Value(counted, "bot_exporter_applied_sequence") == float64(sent)
+			return proctest.Value(counted, "bot_exporter_ready") == 1 && countedEvents(t, counted) == float64(sent)
 		}, nil)
 		return volatileLines.ReplaceAllString(counted, "")
 	}
@@ -74,7 +74,8 @@ func TestContainerReplica(t *testing.T) {
 	paste(strings.Join(section(t, replicaGuide, "Add a replica with Docker Compose"), ""))
 	paste(soon + "docker compose restart prometheus")
 	send()
-	require.Equal(t, kpis("bot-exporter"), kpis("replica"))
+	// A tick can arrive between the two scrapes.
+	proctest.Until(t, "both replicas have the same KPIs", func() bool { return kpis("bot-exporter") == kpis("replica") }, nil)
 	key := regexp.MustCompile(`"key_id": *"\w+"`)
 	require.NotEmpty(t, key.FindString(get("replica", "/-/digests")))
 	require.Equal(t, key.FindString(get("bot-exporter", "/-/digests")), key.FindString(get("replica", "/-/digests")), "both replicas must use the same pseudonymization key")

@@ -72,6 +72,7 @@ func pasted(t *testing.T, block string, env ...string) string {
 		t.Skip("this machine allows no networks of their own")
 	}
 	require.NoError(t, err, "%s\n%s", block, out)
+	require.NotRegexp(t, `(?m)^Timed out\.`, string(out), "a loop in the block gave up")
 	return string(out)
 }
 

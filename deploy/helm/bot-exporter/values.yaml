@@ -36,7 +36,8 @@ nats:
   # -- Name of the JetStream stream to read. With partitions, this is the prefix of the stream names, as in
   # BOT_EVENTS_0.
   stream: BOT_EVENTS
-  # -- Subjects that the bots publish events to.
+  # -- Subjects that are reserved for the exporter's events. Do not list subjects that your bots already use, because a
+  # stream answers requests before the bots do. For such subjects, see deploy/bridges/nats/README.md.
   subjects: ["bot.events.>"]
   # -- Subject prefix of the partitions. If you change the number of partitions, you must also choose a new prefix.
   partitionPrefix: bot.p
