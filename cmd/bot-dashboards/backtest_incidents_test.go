@@ -7,6 +7,8 @@ import (
 
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
 func TestBacktestMergesRulesAndQuietNights(t *testing.T) {
@@ -38,7 +40,7 @@ func TestBacktestMergesRulesAndQuietNights(t *testing.T) {
 				periods: []firingPeriod{hours(10, 15), hours(34, 40), hours(11, 12), hours(15, 18)},
 				lasting: c.lasting,
 			}
-			got, err := (&checker{api: api}).incidents(t.Context(), "", h)
+			got, err := (&checker{api: api}).incidents(t.Context(), rules.Config{}, h)
 			require.NoError(t, err)
 			require.Equal(t, c.want, got)
 		})
