@@ -187,13 +187,20 @@ func TestReportQueriesFollowThePrometheusFlags(t *testing.T) {
 		user, _, _ := r.BasicAuth()
 		query := r.FormValue("query")
 		assert.Equal(t, "u", user)
-		for _, selector := range regexp.MustCompile(`\{.*?\}`).FindAllString(query, -1) {
-			assert.Contains(t, selector, `job="b",env!="x"`, query)
+		for _, selector := range regexp.MustCompile(`[\w:]*\{.*?\}`).FindAllString(query, -1) {
+			if strings.HasPrefix(selector, "bot_") {
+				assert.Contains(t, selector, `job="b",env!="x"`, query)
+			} else { // rules write this series, so it can lack the labels
+				assert.Contains(t, selector, `job=~"b|",env!="x"`, query)
+			}
 		}
 		merged := strings.Count(query, "max without (instance, pod) (increase(")
 		assert.Equal(t, strings.Count(query, "increase("), merged, query)
 		sums.Add(int64(merged))
-		const series = `{"status":"success","data":{"resultType":"%s","result":[{"metric":{},"%s":%s}]}}`
+		series := `{"status":"success","data":{"resultType":"%s","result":[{"metric":{},"%s":%s}]}}`
+		if strings.HasPrefix(query, "bot_exporter_first_event") {
+			series = strings.Replace(series, "]}}", `,{"metric":{"pod":"replica"},"%[2]s":%[3]s}]}}`, 1)
+		}
 		if r.FormValue("step") == "" {
 			fmt.Fprintf(w, series, "vector", "value", "["+r.FormValue("time")+`,"1772323200"]`)
 			return

@@ -112,6 +112,7 @@ func TestEveryGeneralSettingChangesTheExpectedFiles(t *testing.T) {
 		"overrides":         {"[{bot: b, alerts: {BotCSATLow: {below: 2}}}]", []string{rules, operator, managed}},
 
 		"optional_recording_rules": {"false", []string{recorded, operator}},
+		"installation_labels":      {"[env]", []string{rules, operator, managed}},
 	}
 	was, err := defaultFiles()
 	require.NoError(t, err)

@@ -51,6 +51,15 @@ func planMerge(targets []*target, s timetext.TimeRange) (plan mergePlan) {
 	return plan
 }
 
+// writer returns the QueryWriter that follows a plan in a window with the given cuts.
+func (p *Prometheus) writer(plan mergePlan, cuts []time.Duration) QueryWriter {
+	if len(plan.streams) == 0 {
+		return p.Writer
+	}
+	plan.copies.Cuts = cuts
+	return p.Merged(plan.copies)
+}
+
 // groupByStream returns the groups of targets that are connected by their stream keys.
 func groupByStream(targets []*target) (streams [][]*target) {
 	byKey := map[string][]*target{}

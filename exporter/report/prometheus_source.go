@@ -65,7 +65,7 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 	plan := planMerge(targets, sampled)
 	result.mergeNotes = plan.notes()
 	if q.Filter != (Pair{}) || q.Tables != nil {
-		if result.Pairs, err = p.pairs(ctx, result.sampledPart(q.Period)); err != nil {
+		if result.Pairs, err = p.pairs(ctx, plan, result.sampledPart(q.Period)); err != nil {
 			return nil, err
 		}
 		if err := q.Filter.check(result.Pairs); err != nil {
@@ -114,16 +114,16 @@ func (p *Prometheus) details(ctx context.Context, plan mergePlan, q *Query, resu
 	if err := p.queryAll(ctx, plan, q.Tables, result.Tables); err != nil {
 		return err
 	}
-	if err := p.releases(ctx, q, result); err != nil {
+	if err := p.releases(ctx, p.writer(plan, nil), q, result); err != nil {
 		return err
 	}
 	return p.alertDates(ctx, result.sampledPart(q.Period), result)
 }
 
 // pairs returns the bots and channels that have series in the period.
-func (p *Prometheus) pairs(ctx context.Context, period timetext.TimeRange) (list []Pair, err error) {
+func (p *Prometheus) pairs(ctx context.Context, plan mergePlan, period timetext.TimeRange) (list []Pair, err error) {
 	series, err := p.queryInstant(ctx, func() (string, error) {
-		return p.Writer.Report(collectors.Chats, period.Length(), "", metric.Bot, metric.Channel)
+		return p.writer(plan, nil).Report(collectors.Chats, period.Length(), "", metric.Bot, metric.Channel)
 	}, period.To)
 	for _, s := range series {
 		list = append(list, Pair{string(s.Metric[model.LabelName(metric.Bot.Name)]), string(s.Metric[model.LabelName(metric.Channel.Name)])})

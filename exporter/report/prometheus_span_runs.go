@@ -20,14 +20,8 @@ type spanRun struct {
 
 // newRun returns a run of one span.
 func (p *Prometheus) newRun(plan mergePlan, s timetext.TimeRange, index int) spanRun {
-	run := spanRun{TimeRange: s, indexes: []int{index}, writer: p.Writer}
-	if len(plan.streams) > 0 {
-		copies := plan.copies
-		copies.Cuts = plan.cuts(s)
-		run.writer = p.Merged(copies)
-		run.isCut = len(copies.Cuts) > 0
-	}
-	return run
+	cuts := plan.cuts(s)
+	return spanRun{TimeRange: s, indexes: []int{index}, writer: p.writer(plan, cuts), isCut: len(cuts) > 0}
 }
 
 // queryRange returns the start, end and step of a range query that is evaluated at the end of each

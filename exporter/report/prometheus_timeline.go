@@ -21,14 +21,14 @@ func timelineStep(s timetext.TimeRange) time.Duration {
 
 // releases finds the releases in the period and stores them in the given Result. A release is dated
 // to the end of the step in which Prometheus first saw it.
-func (p *Prometheus) releases(ctx context.Context, q *Query, result *Result) error {
+func (p *Prometheus) releases(ctx context.Context, writer QueryWriter, q *Query, result *Result) error {
 	if len(q.Releases.Series) == 0 {
 		return nil
 	}
 	period := result.sampledPart(q.Period)
 	step := timelineStep(period)
 	// The windows overlap, so that none misses an increase between its last sample and the next window.
-	text, err := p.Writer.Report(collectors.Number("Releases", "", q.Releases), 2*step, "", metric.Bot)
+	text, err := writer.Report(collectors.Number("Releases", "", q.Releases), 2*step, "", metric.Bot)
 	if err != nil {
 		return err
 	}
