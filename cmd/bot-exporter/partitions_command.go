@@ -243,12 +243,12 @@ func printPartitions(out io.Writer, p *streams.Partitions, mappings map[string]s
 // jobName returns the Prometheus job name for the exporters that read a stream's partitions. It is
 // "bot-exporter" for the default stream. Other streams get a suffix, so SHOP_EVENTS gives
 // "bot-exporter-shop-events".
-func jobName(stream string) string {
+func jobName(streamName string) string {
 	const name = "bot-exporter"
-	if stream == cli.DefaultStream {
+	if streamName == cli.DefaultStream {
 		return name
 	}
-	return name + "-" + strings.ToLower(strings.ReplaceAll(stream, "_", "-"))
+	return name + "-" + strings.ToLower(strings.ReplaceAll(streamName, "_", "-"))
 }
 
 func indentedJSON(v any) string {
