@@ -18,7 +18,7 @@ const targetStep = time.Minute
 // target is one copy of an exporter's series in Prometheus.
 type target struct {
 	labels      model.Metric
-	firstEvents []model.SampleValue // nonzero; more than one if the exporter has counted anew
+	firstEvents []model.SampleValue // nonzero; more than one if the exporter has recounted its stream
 	sampled     []timetext.TimeRange
 }
 
