@@ -17,6 +17,8 @@ const (
 	// goodHourDoubt is the share of its lead over the average that a good hour may lose. A night that is good on
 	// working days is often less so at weekends, by an amount that is too small to learn from four weeks.
 	goodHourDoubt = 0.6
+	// minRhythmSample is the number of observations below which an hour's lead is mostly chance.
+	minRhythmSample = 100 * hoursPerDay
 	// Smaller changes than these are not worth an alert, however certain they are.
 	minRateTolerance, minRatingTolerance = 0.03, 0.3
 	// maxTolerance is a share of the distance to the worst value, so that a total failure is never tolerated.
@@ -65,7 +67,9 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 		// The rhythm shifts by an hour when the clocks change, and an office can open at half past.
 		shift := max(rates[wrap(hour-1)], rate, rates[wrap(hour+1)]) - rate
 		tolerance = math.Hypot(tolerance, shiftMargin*shift) + doubts[hour]
-		tolerance += goodHourDoubt * max(all.rate()-rate, 0)
+		if all.size >= minRhythmSample {
+			tolerance += goodHourDoubt * max(all.rate()-rate, 0)
+		}
 		limit := shift + maxTolerance*(1-rate-shift)
 		unpredictable := canJump && isFirstTime(days, hour)
 		if tolerance > limit || unpredictable {
