@@ -219,7 +219,7 @@ services:
       - simulate
       - --nats.url=nats://nats:4222
       - --nats.subjects=bot.events.*.*.*
-      - --chats-per-hour=3600
+      - --rate=20   # a constant rate, so that every partition soon gets events, even at night
     depends_on:   # these exporters create the NATS streams
       partition-0: {condition: service_healthy}
       partition-1: {condition: service_healthy}
