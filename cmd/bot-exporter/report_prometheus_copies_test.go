@@ -11,6 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -116,9 +117,10 @@ func TestReportSelectorKeepsOnlyTheAlertsOfItsInstallation(t *testing.T) {
 	for i, labels := range []string{`job="j",namespace="prod",pod="a",env="live"`, `job="j",namespace="test",pod="b"`, `job="k",pod="c"`} {
 		scrapedTarget{labels, i + 1, -1, 25}.writeExporter(&page)
 	}
+	scrapedTarget{`job="k",pod="c"`, 0, -1, 25}.write(&page, collectors.LLMMonthCost.Name+`{bot="foreign3",`, constantly(1))
 	for _, labels := range []string{
 		`bot="own",job="j",namespace="prod"`, `bot="oldrules",job="j"`, `bot="budget"`,
-		`bot="foreign1",job="j",namespace="test"`, `bot="foreign2",job="k"`,
+		`bot="foreign1",job="j",namespace="test"`, `bot="foreign2",job="k"`, `bot="foreign3"`, `bot="foreign4",namespace="test"`,
 	} {
 		scrapedTarget{labels, 0, 3, 4}.write(&page, `ALERTS{alertname="BotSilent",alertstate="firing",`, constantly(1))
 	}

@@ -7,6 +7,7 @@ import (
 
 	"github.com/prometheus/prometheus/model/labels"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 )
@@ -36,7 +37,9 @@ func (s Scope) Alerts(length time.Duration, countStarts bool) (string, error) {
 			return series.Each()
 		}
 		// The alerts of older rules have only the label job.
-		return series.Each().Unless(s.unselected(DefaultInstallation...), DefaultInstallation...).Unless(s.unselected(Job), Job)
+		e := series.Each().Unless(s.unselected(self.Ready, DefaultInstallation...), DefaultInstallation...)
+		e = e.Unless(s.unselected(self.Ready, Job), Job)
+		return s.withoutOtherBudgets(e)
 	}
 	firing := ofRules.Of(alerts).Is(alertState, "firing").Like(alertName, "Bot.+")
 	weight := Number(300)
@@ -68,10 +71,20 @@ func ifLabelExists(target []string) (list []string) {
 	return list
 }
 
-// unselected returns the groups of exporters of which the scope selects none. It looks back a day, as BotExporterDown does.
-func (s Scope) unselected(by ...metric.Label) Expr {
+// withoutOtherBudgets removes the budget alerts of unselected clusters, namespaces and bots. These alerts have no job
+// label, so only they match a group without one.
+func (s Scope) withoutOtherBudgets(e Expr) Expr {
+	places := s.unselected(self.Ready, DefaultInstallation[:len(DefaultInstallation)-1]...)
+	// An alert without these labels can cover several places.
+	places = places.match("unless", Number(1).Func("vector"), precAnd, nil)
+	e = e.match("unless on (cluster, namespace, job)", places, precAnd, nil)
+	return e.match("unless on (job, bot)", s.unselected(collectors.LLMMonthCost, metric.Bot), precAnd, nil)
+}
+
+// unselected returns the groups of series of which the scope selects none. It looks back a day, as BotExporterDown does.
+func (s Scope) unselected(d *metric.Def, by ...metric.Label) Expr {
 	groups := func(s Scope) Expr {
-		return s.Of(self.Ready).Each().Aggregate("group", by...).Over("last_over_time", "1d", "5m")
+		return s.Of(d).Each().Aggregate("group", by...).Over("last_over_time", "1d", "5m")
 	}
 	return groups(Scope{Installation: s.Installation}).Unless(groups(s))
 }
