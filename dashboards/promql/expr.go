@@ -151,6 +151,9 @@ func (e Expr) Without(op string, labels ...metric.Label) Expr {
 	return e
 }
 
+// Blank empties a label and sets all values to 1. Unlike after [Expr.Without], the label can still be matched on.
+func (e Expr) Blank(l metric.Label) Expr { return e.wrap("group without ("+l.Name+") (", ")") }
+
 func (e Expr) wrap(before, after string) Expr {
 	e.text = before + e.text + after
 	e.prec = precAtom

@@ -180,7 +180,7 @@ func (s Selector) matchValues(l metric.Label, op string, values []string) Select
 func (s Selector) Like(l metric.Label, regex string) Selector { return s.match(l, "=~", regex) }
 
 func (s Selector) match(l metric.Label, op, value string) Selector {
-	if !slices.Contains(s.def.LabelNames(), l.Name) {
+	if !slices.Contains(s.def.LabelNames(), l.Name) && !slices.Contains(labelNames(s.scope.Installation), l.Name) {
 		return s.fail("unknown label %q", l.Name)
 	}
 	s.matchers = append(slices.Clone(s.matchers), l.Name+op+quote(value))

@@ -58,10 +58,15 @@ func (b *builder) withBotVariable(template string) string {
 	if !strings.Contains(template, botVariable) {
 		return template
 	}
+	readsRecords := strings.Contains(template, ":bot_")
 	var matchers, values []string
 	for _, l := range b.perBot() {
+		value := "$labels." + l.Name
+		if isCluster(l) && !readsRecords {
+			value = scrapedCluster
+		}
 		matchers = append(matchers, l.Name+"=%q")
-		values = append(values, "$labels."+l.Name)
+		values = append(values, value)
 	}
 	return fmt.Sprintf("{{ %s := printf `%s` %s }}%s", botVariable, strings.Join(matchers, ","), strings.Join(values, " "), template)
 }

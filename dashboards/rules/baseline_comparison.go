@@ -115,9 +115,9 @@ func (c comparison) increase(counter *metric.Def, w usualWindow) promql.Expr {
 	return e
 }
 
-// olderThan has a result for the counters that existed the given time ago.
-func (c comparison) olderThan(age Duration) promql.Expr {
-	return c.scope.Of(collectors.BaselineObservations).Is(collectors.BaselineKPI, c.baseline.Name).Ago(age.window()).Each()
+// olderThan selects the counters that existed the given time ago.
+func (c comparison) olderThan(age Duration) promql.Selector {
+	return c.scope.Of(collectors.BaselineObservations).Is(collectors.BaselineKPI, c.baseline.Name).Ago(age.window())
 }
 
 // inlined returns the sums in one window, for queries that cannot read recorded series.

@@ -67,10 +67,18 @@ func learn(scale baseline.Scale, subject *labels.Builder, counts, sums []promql.
 // evaluate runs alerts with their recording rules, and returns the periods in which they fire.
 func (h history) evaluate(t *testing.T, alerts []*Alert, from, until, every time.Duration) []promtest.Alert {
 	t.Helper()
-	var file ruleFile
+	return h.evaluateFile(t, fileOf(alerts), from, until, every)
+}
+
+func fileOf(alerts []*Alert) (file ruleFile) {
 	for _, module := range modules(alerts) {
 		file.Groups = append(file.Groups, alertGroups(Defaults(), module, alerts)...)
 	}
+	return file
+}
+
+func (h history) evaluateFile(t *testing.T, file ruleFile, from, until, every time.Duration) []promtest.Alert {
+	t.Helper()
 	text, err := yaml.Marshal(file)
 	require.NoError(t, err)
 	rules := promtest.LoadRules(t, map[string][]byte{rulesDir + "test.yml": text}, ".+")
@@ -80,7 +88,7 @@ func (h history) evaluate(t *testing.T, alerts []*Alert, from, until, every time
 // transitions lists when each rule fires and resolves.
 func (h history) transitions(t *testing.T, alerts []*Alert, from, until, every Duration) (list []string) {
 	t.Helper()
-	for _, a := range h.evaluate(t, alerts, time.Duration(from), time.Duration(until), time.Duration(every)) {
+	for _, a := range h.evaluateWithBothRulers(t, alerts, time.Duration(from), time.Duration(until), time.Duration(every)) {
 		list = append(list, a.Labels.Get("severity")+" at "+a.From.Sub(afterEpoch(0)).String())
 		if end := a.Until.Sub(afterEpoch(0)); end <= time.Duration(until) {
 			list = append(list, "resolved at "+end.String())

@@ -67,7 +67,7 @@ func (c comparison) recordOngoing(hasData, recovered promql.Expr, comment string
 func (c comparison) recordIncident() (deviationRule, sizeRule, ongoingRule rule) {
 	s := c.recorded()
 	deviation := c.series(deviationSeries).Each()
-	tooEarly := c.recorded(severalDays, week).observations.Unless(c.olderThan(severalDays), c.subject()...)
+	tooEarly := c.unlessScraped(c.recorded(severalDays, week).observations, c.olderThan(severalDays), c.subject()...)
 	deviationRule = c.record(deviationSeries, c.deviation(s).Unless(tooEarly), fmt.Sprintf(
 		"How much worse than usual each window is. Above 1, chance (%v standard deviations, plus %v for small samples)\n"+
 			"and an ordinary bad day cannot explain the difference. The longest windows wait for three days of data.", chanceFactor, c.spare()))

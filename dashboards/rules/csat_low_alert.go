@@ -53,7 +53,9 @@ func (sel selection) csatClearlyBelow(threshold float64, w Duration) promql.Expr
 // the ratings are still low a day after that alert resolved, because low ratings have then become usual.
 func (sel selection) csatDropReported(s Score) promql.Expr {
 	dropped := sel.firing("BotCSATDropped").Not(alertSeverity, info)
-	within := func(w Duration) promql.Expr { return dropped.EachOver("count_over_time", w.window()+":10m") }
+	within := func(w Duration) promql.Expr {
+		return sel.asScraped(dropped.EachOver("count_over_time", w.window()+":10m"))
+	}
 	recent := min(day, s.Window)
 	return within(recent).Or(within(s.Window).Unless(sel.csatClearlyBelow(s.Below, recent), sel.perBot()...))
 }
@@ -64,5 +66,5 @@ func (sel selection) csatStillLow(s Score) promql.Expr {
 	most := round((bestRating - s.Below) / 5)
 	margin := sel.csatMarginOfError(s.Window).Func("clamp", min(weeklyRatingSwing, most), most)
 	average := sel.hourlyMean(collectors.AverageFirstScore, s.Window, 0, 1)
-	return average.Compare("<", promql.Number(s.Below).Add(margin)).And(sel.firing(sel.spec.key).Each(), sel.perBot()...)
+	return average.Compare("<", promql.Number(s.Below).Add(margin)).And(sel.asScraped(sel.firing(sel.spec.key).Each()), sel.perBot()...)
 }

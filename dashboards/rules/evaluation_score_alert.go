@@ -60,7 +60,7 @@ func (sel selection) gradeChanged(s GradeChange) {
 	lasting := drop(long, s.MinCount).Where(">", points).And(drop(s.Window, s.MinCount).Where(">", points))
 	changed := change.Compare(">", tolerance).Or(lasting)
 	// A score near the threshold crosses it many times, so a firing alert has a lower threshold.
-	stillLow := drop(s.Window, 1).Where(">", points/2).And(sel.firing(sel.spec.key).Each(), sel.perBot(evaluator)...)
+	stillLow := drop(s.Window, 1).Where(">", points/2).And(sel.asScraped(sel.firing(sel.spec.key).Each()), sel.perBot(evaluator)...)
 
 	a.Expr = current.And(changed)
 	a.Stateful = current.And(changed.Or(stillLow))

@@ -92,7 +92,13 @@ func exporterAlerts() []alertSpec {
 		// partitions. This happens after an incomplete repartitioning, or if one of them reads the
 		// whole stream.
 		singleRule("BotPartitionsMixed", Common{Severity: warning, For: 10 * minute}, func(sel selection, s Common) promql.Expr {
-			return sel.last(self.Partitions).Max(sel.perInstallation()...).Compare(">", sel.last(self.Partitions).Min(sel.perInstallation()...))
+			partitions := sel.last(self.Partitions)
+			most := partitions.Max(sel.perInstallation()...)
+			mixed := most.Compare(">", partitions.Min(sel.perInstallation()...))
+			// A namespace or cluster that has only some of the partitions shares the stream with others.
+			present := partitions.Max(sel.perInstallation(promql.Partition)...).Aggregate("count", sel.perInstallation()...)
+			shared := most.Compare(">", present)
+			return mixed.Or(shared.CompareOn(">", shared.Min(promql.Job), promql.Job))
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: the exporters disagree on the number of partitions, so KPIs may be wrong.",
 			Description: "The exporters of job {{ $labels.job }} have different partition counts in their --partition flags. Some " +
@@ -195,12 +201,13 @@ func exporterAlerts() []alertSpec {
 		// stream sequence number. Replicas reach that number at different times, so each exporter
 		// keeps its last 16 hashes exposed.
 		singleRule("BotReplicasDiverged", Common{Severity: warning}, func(sel selection, s Common) promql.Expr {
-			slot := sel.perInstallation(self.Digest.Labels...)
+			// The label basis identifies the stream, so replicas in other namespaces and clusters are comparable.
+			slot := append([]metric.Label{promql.Job}, self.Digest.Labels...)
 			digests := sel.scope.Of(self.Digest).Each()
 			sequences := sel.scope.Of(self.DigestSequence).Each()
 			differ := digests.Aggregate("stddev", slot...).Where(">", 0)
 			same := sequences.Aggregate("stddev", slot...).Where("==", 0)
-			return sequences.Max(slot...).And(differ).And(same).Min(sel.perInstallation(self.Digest.Label("basis"))...)
+			return sequences.And(differ.And(same), slot...).Min(sel.perInstallation(self.Digest.Label("basis"))...)
 		}, Alert{
 			Summary: "Job {{ $labels.job }}: replicas counted the same stream differently, so their KPIs may disagree.",
 			Description: "Replicas of job {{ $labels.job }} had different states after processing stream message {{ $value }}. " +

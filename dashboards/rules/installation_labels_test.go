@@ -24,6 +24,7 @@ func (h history) labeled(name, value string) history {
 }
 
 func TestEveryAlertKeepsTheInstallationLabels(t *testing.T) {
+	acrossTheJob := []string{"BotPartitionMissing", "BotPartitionsMixed", "BotReplicasDiverged"}
 	for config, want := range map[string]string{
 		"{}":                                   "cluster namespace",
 		"replica_labels: [cluster]":            "namespace",
@@ -37,7 +38,7 @@ func TestEveryAlertKeepsTheInstallationLabels(t *testing.T) {
 		for _, a := range alerts {
 			got := slices.DeleteFunc([]string{"cluster", "env", "namespace"}, func(l string) bool { return !slices.Contains(a.Expr.Labels(), l) })
 			assert.Equal(t, want, strings.Join(got, " "), "%s with %s", a.uid(), config)
-			if want != "" && a.Name != "BotPartitionMissing" {
+			if want != "" && !slices.Contains(acrossTheJob, a.Name) {
 				assert.NotContains(t, fmt.Sprint(a.expr, a.stateful, a.records), " (job", "%s combines installations", a.uid())
 			}
 		}
@@ -83,6 +84,11 @@ func TestAlertsOnTargetsFireForTheRightNamespaces(t *testing.T) {
 	spends := func(labels string, cost int) string {
 		return fmt.Sprintf(`bot_llm_calls_total{%s} 1x40; %s{%[1]s,currency="USD"} %[3]dx40;`, labels, collectors.LLMMonthCost.Name, cost)
 	}
+	digest := func(labels, basis string, hash int) string {
+		return fmt.Sprintf("bot_exporter_state_digest{%s,basis=%q} %dx40; bot_exporter_state_digest_sequence{%[1]s,basis=%[2]q} 9x40;",
+			labels, basis, hash)
+	}
+	half := exporter(a+`,partition="0"`, 5, 2)
 	pair := exporter(a+`,replica="0"`, 5, 1) + exporter(a+`,replica="1"`, 5, 1)
 	for name, c := range map[string]struct {
 		alert, config, series string
@@ -91,6 +97,11 @@ func TestAlertsOnTargetsFireForTheRightNamespaces(t *testing.T) {
 		"one is down":        {"BotExporterDown", "{}", exporter(a, 5, 1) + "bot_exporter_ready{" + b + "} 1x10", []string{"b"}},
 		"spread partitions":  {"BotPartitionMissing", "{}", exporter(a+`,partition="0"`, 5, 2) + exporter(b+`,partition="1"`, 6, 2), nil},
 		"missing partition":  {"BotPartitionMissing", "{}", exporter(a+`,partition="0"`, 5, 2), []string{"a"}},
+		"mixed partitions":   {"BotPartitionsMixed", "{}", half + exporter(a, 5, 1), []string{"a"}},
+		"spread and mixed":   {"BotPartitionsMixed", "{}", half + exporter(b+`,partition="1"`, 6, 4), []string{"b"}},
+		"smaller staging":    {"BotPartitionsMixed", "{}", half + exporter(b, 6, 1), nil},
+		"spread replicas":    {"BotReplicasDiverged", "{}", digest(a, "x", 1) + digest(b, "x", 2), []string{"a", "b"}},
+		"other basis":        {"BotReplicasDiverged", "{}", digest(a, "x", 1) + digest(b, "y", 2), nil},
 		"Prometheus pair":    {"BotCountedTwice", "{}", pair, []string{"a"}},
 		"partly merged pair": {"BotCountedTwice", "replica_labels: [instance]", pair, []string{"a"}},
 		"merged pair":        {"BotCountedTwice", "replica_labels: [replica]", pair, nil},
@@ -109,6 +120,6 @@ func TestAlertsOnTargetsFireForTheRightNamespaces(t *testing.T) {
 		for _, alert := range h.evaluate(t, rulesNamed(t, c.alert, c.config), 0, 40*time.Minute, time.Minute) {
 			got = append(got, alert.Labels.Get("namespace"))
 		}
-		assert.Equal(t, c.want, got, name)
+		assert.ElementsMatch(t, c.want, got, name)
 	}
 }

@@ -19,6 +19,7 @@ const (
 )
 
 var (
+	highRateSeries       = baselineSeries("kpi:bot_rate:high")
 	aboveThresholdSeries = baselineSeries("kpi:bot_rate:above_default_threshold")
 	upperBoundSeries     = baselineSeries("window:bot_rate:upper_bound")
 )
@@ -91,7 +92,8 @@ func (r thresholdRule) exception(s sums) (e promql.Expr, text string) {
 	switch {
 	case r.skipsHighBots():
 		// In a bot's first week, the tolerance is wide whatever the rate is.
-		newAndLow := s.expected.Compare("<", r.share(0.5).Mul(s.observations)).Unless(r.olderThan(week), r.subject()...)
+		low := s.expected.Compare("<", r.share(0.5).Mul(s.observations))
+		newAndLow := r.unlessScraped(low, r.olderThan(week), r.subject()...)
 		return r.usuallyNear(s).Unless(newAndLow), ", unless the bot reaches " + formatPercent(nearThreshold*r.rate.Above) + " on ordinary days"
 	case r.isDefault() && r.alert.oneUserCanRaise:
 		return s.observed.Compare("<", r.share(widespread).Mul(s.observations)), ", unless very few chats cause it"
@@ -124,6 +126,9 @@ func (r thresholdRule) add() {
 		}
 	}
 	continues, end := r.continues()
+	if r.rate.pagesOnlyAboveThreshold() || !r.isDefault() {
+		continues = r.asScraped(continues) // the starting condition reads scraped series
+	}
 	a.Stateful = starts.Or(continues).Aggregate("group", r.subject()...)
 	a.records = slices.Concat(records, []rule{r.forAllBots().recordUpperBound()})
 	a.Threshold = fmt.Sprintf("the %s among at least {min_count} %s in the last %s is above {above:percent}%s, "+
@@ -156,29 +161,30 @@ func (r thresholdRule) starts() (promql.Expr, []rule) {
 			outage := r.llmImpact(windowOf(slices.Min(r.rate.Windows)).length).Compare(">", r.share(0.5))
 			starts = starts.Unless(outage, r.perInstallation(metric.Bot)...)
 		}
-		return starts, []rule{r.recordAbove()}
+		return starts, r.recordAbove()
 	}
 	var list []promql.Expr
 	for _, w := range r.rate.Windows {
-		list = append(list, r.alert.above(r.selection, r.rate.Share, w).Unless(reported(w), r.subject()...))
+		list = append(list, r.alert.above(r.selection, r.rate.Share, w).Unless(r.asScraped(reported(w)), r.subject()...))
 	}
 	return promql.Union(list...), nil
 }
 
-// recordAbove returns the recording rule for the rates that are above the default threshold.
-func (r thresholdRule) recordAbove() rule {
+// recordAbove returns the recording rules for the rates that are above the default threshold.
+func (r thresholdRule) recordAbove() []rule {
 	r.comparison = r.forAllBots()
-	above := r.above()
+	comment := fmt.Sprintf("The %s, if it is above %s in a window that has enough %s.\n"+
+		"A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.",
+		r.alert.rate, formatPercent(r.rate.Above), r.alert.wholes)
 	exception, text := r.exception(r.recorded(r.rate.Windows...))
-	if text != "" {
-		above = above.Unless(exception, r.subject()...)
+	if text == "" {
+		return []rule{r.record(aboveThresholdSeries, r.above(), comment)}
 	}
 	if r.skipsHighBots() {
 		text += ".\nIn its first week, a bot needs a usual rate of at least half the threshold for that exception"
 	}
-	return r.record(aboveThresholdSeries, above, fmt.Sprintf("The %s, if it is above %s in a window that has enough %s%s.\n"+
-		"A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.",
-		r.alert.rate, formatPercent(r.rate.Above), r.alert.wholes, text))
+	applies := r.series(highRateSeries).Each().Unless(exception, r.subject()...)
+	return []rule{r.record(highRateSeries, r.above(), comment), r.record(aboveThresholdSeries, applies, "The same rate"+text+".")}
 }
 
 // continues returns the condition that keeps the alert firing, so that a rate near the threshold notifies only once.

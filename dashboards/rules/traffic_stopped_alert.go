@@ -105,7 +105,7 @@ func (t trafficAlert) addQuiet() {
 // add adds the rule for one window. The query expected has a result if the window should have messages.
 func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold string) {
 	stopped := t.silent(expected, w)
-	stateful := stopped.Unless(t.reportedByOthers(w), t.sel.perBot()...).Or(t.stillDown(w))
+	stateful := stopped.Unless(t.sel.asScraped(t.reportedByOthers(w)), t.sel.perBot()...).Or(t.stillDown(w))
 	t.sel.addAlert(Alert{
 		Window: w.String(), Module: "traffic", Settings: t.s, period: w,
 		Expr: t.unlessMuted(stopped, w), Stateful: t.unlessMuted(stateful, w),
@@ -152,7 +152,7 @@ func (t trafficAlert) stillDown(w Duration) promql.Expr {
 	// A message must stay in this window for longer than keep_firing_for, or it could not resolve the alert.
 	resumed := t.inLast(min(w, hour)+t.sel.cfg.KeepFiring).Where(">", 0)
 	inUse := t.sel.scope.Count(t.messages, "7d:2h", "", t.sel.perBot()...).Where(">", 0)
-	return firing.Each().Aggregate("group", t.sel.perBot()...).Unless(resumed).And(inUse)
+	return t.sel.asScraped(firing.Each()).Aggregate("group", t.sel.perBot()...).Unless(resumed).And(inUse)
 }
 
 func (t trafficAlert) unlessMuted(e promql.Expr, w Duration) promql.Expr {

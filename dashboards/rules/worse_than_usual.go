@@ -103,7 +103,7 @@ func (c comparison) worseWithoutState(threshold float64) promql.Expr {
 			worse = worse.And(c.deviation(c.inlined(usualWindows[i-1])).Where(">", calmDeviation))
 		}
 		if w.length >= severalDays {
-			worse = worse.And(c.olderThan(severalDays), c.subject()...)
+			worse = worse.And(c.olderThan(severalDays).Each(), c.subject()...)
 		}
 		list = append(list, worse)
 	}

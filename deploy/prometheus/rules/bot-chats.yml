@@ -156,6 +156,7 @@ groups:
           unless (
             window:bot_baseline:observations{kpi="fallback",window=~"3d|7d"}
             unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+            unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback",cluster=""} offset 3d
           )
         labels:
           kpi: fallback
@@ -254,13 +255,19 @@ groups:
             and (window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 1
             or topk(1, window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 0.5)))
             or on () window:bot_baseline:observations{%[1]s,kpi="fallback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="fallback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="fallback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-      # The fallback rate, if it is above 20% in a window that has enough bot messages, unless very few chats cause it.
+      # The fallback rate, if it is above 20% in a window that has enough bot messages.
       # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-      - record: kpi:bot_rate:above_default_threshold
+      - record: kpi:bot_rate:high
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_fallbacks_total[1h]))
           / sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) > 0.2
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="bot"}[1h])) >= 100
+        labels:
+          kpi: fallback
+      # The same rate, unless very few chats cause it.
+      - record: kpi:bot_rate:above_default_threshold
+        expr: |-
+          kpi:bot_rate:high{kpi="fallback"}
           unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
           < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
         labels:
@@ -298,7 +305,7 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(increase(bot_messages_total{%[1]s,sender="bot"}[1h])) > 0` $bot) }} In the last hour, {{ with query (printf `sum(increase(bot_fallbacks_total{%[1]s}[1h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
+          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(increase(bot_messages_total{%[1]s,sender="bot"}[1h])) > 0` $bot) }} In the last hour, {{ with query (printf `sum(increase(bot_fallbacks_total{%[1]s}[1h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
   - name: bot-chats.alerts.abandonment
     interval: 1m
     rules:
@@ -386,6 +393,7 @@ groups:
           unless (
             window:bot_baseline:observations{kpi="abandonment",window=~"3d|7d"}
             unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+            unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment",cluster=""} offset 3d
           )
         labels:
           kpi: abandonment
@@ -478,7 +486,7 @@ groups:
             or topk(1, window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 0.5)))
             or on () window:bot_baseline:observations{%[1]s,kpi="abandonment",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
-            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h]))
+            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h]))
             - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h] offset 1d))
             or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
@@ -531,8 +539,8 @@ groups:
         annotations:
           dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: |-
-            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h]))
+            A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h]))
             - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h] offset 1d))
             or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_outcome_total{%[1]s,outcome!="unengaged"}[6h])) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(increase(bot_chats_outcome_total{%[1]s,outcome="abandoned"}[6h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'
+          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_outcome_total{%[1]s,outcome!="unengaged"}[6h])) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(increase(bot_chats_outcome_total{%[1]s,outcome="abandoned"}[6h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'

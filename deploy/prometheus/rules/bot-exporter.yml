@@ -88,6 +88,10 @@ groups:
         expr: |-
           max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
           > min by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+          or max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+          > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
+          > on (job) group_left () min by (job) (max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+          > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m]))))
         for: 10m
         labels:
           module: exporter
@@ -188,9 +192,9 @@ groups:
       # Fires if replicas report different hashes of their state at the same position in the stream.
       - alert: BotReplicasDiverged
         expr: |-
-          min by (cluster, namespace, job, basis) (max by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence)
-          and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest) > 0
-          and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence) == 0)
+          min by (cluster, namespace, job, basis) (bot_exporter_state_digest_sequence
+          and on (job, basis, slot) (stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
+          and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0))
         labels:
           module: exporter
           severity: warning

@@ -90,6 +90,7 @@ groups:
           unless (
             window:bot_baseline:observations{kpi="negative_feedback",window=~"3d|7d"}
             unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+            unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback",cluster=""} offset 3d
           )
         labels:
           kpi: negative_feedback
@@ -195,9 +196,9 @@ groups:
             and (window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 1
             or topk(1, window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 0.5)))
             or on () window:bot_baseline:observations{%[1]s,kpi="negative_feedback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-      # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings, unless very few chats cause it.
+      # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings.
       # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-      - record: kpi:bot_rate:above_default_threshold
+      - record: kpi:bot_rate:high
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating="negative"}[1d]))
           / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) > 0.4
@@ -205,6 +206,12 @@ groups:
           / sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h])) <= 0.4
           and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
           and sum by (cluster, namespace, job, bot, channel) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d])) >= 100
+        labels:
+          kpi: negative_feedback
+      # The same rate, unless very few chats cause it.
+      - record: kpi:bot_rate:above_default_threshold
+        expr: |-
+          kpi:bot_rate:high{kpi="negative_feedback"}
           unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
           < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
         labels:
@@ -242,4 +249,4 @@ groups:
           dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
           description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(delta(bot_feedback_ratings{%[1]s,rating=~"positive|negative"}[1d])) > 0` $bot) }} In the last day, {{ with query (printf `sum(delta(bot_feedback_ratings{%[1]s,rating="negative"}[1d]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'
+          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(delta(bot_feedback_ratings{%[1]s,rating=~"positive|negative"}[1d])) > 0` $bot) }} In the last day, {{ with query (printf `sum(delta(bot_feedback_ratings{%[1]s,rating="negative"}[1d]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'

@@ -87,6 +87,7 @@ groups:
           unless (
             window:bot_baseline:observations{kpi="handover",window=~"3d|7d"}
             unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+            unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 3d
           )
         labels:
           kpi: handover
@@ -174,7 +175,7 @@ groups:
             or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
             or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
-            Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h]))
+            Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h]))
             - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h] offset 1d))
             or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -183,27 +184,31 @@ groups:
             and (window:bot_baseline:deviation{%[1]s,kpi="handover"} > 1
             or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
             or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-      # The chat handover rate, if it is above 30% in a window that has enough chats, unless the bot reaches 24% on ordinary days.
-      # In its first week, a bot needs a usual rate of at least half the threshold for that exception.
+      # The chat handover rate, if it is above 30% in a window that has enough chats.
       # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
+      - record: kpi:bot_rate:high
+        expr: |-
+          sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+          / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
+          or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
+          / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
+          unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[6h]))
+          / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
+          and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
+          unless (
+            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
+            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
+            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
+          )
+          and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
+        labels:
+          kpi: handover
+      # The same rate, unless the bot reaches 24% on ordinary days.
+      # In its first week, a bot needs a usual rate of at least half the threshold for that exception.
       - record: kpi:bot_rate:above_default_threshold
         expr: |-
-          (
-            sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
-            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) > 0.3
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 50
-            or sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1d]))
-            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) > 0.3
-            unless sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[6h]))
-            / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[6h])) <= 0.3
-            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-            unless (
-              sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total[1h]))
-              / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) <= 0.3
-              and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1h])) >= 12.5
-            )
-            and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total[1d])) >= 50
-          )
+          kpi:bot_rate:high{kpi="handover"}
           unless on (cluster, namespace, job, bot, channel) (
             window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
             + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
@@ -212,6 +217,7 @@ groups:
               window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
               < 0.15 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
               unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
+              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 7d
             )
           )
         labels:
@@ -247,15 +253,15 @@ groups:
           severity: warning
         annotations:
           dashboard_url: |-
-            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total{%[1]s}[1h]))
+            http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (increase(bot_handover_chats_total{%[1]s}[1h]))
             / sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total{%[1]s}[1h])) > 0.3
             and sum by (cluster, namespace, job, bot, channel) (increase(bot_chats_started_total{%[1]s}[1h])) >= 50` $bot) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
           description: |-
-            Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h]))
+            Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h]))
             - (sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h] offset 1d))
             or 0 * sum by (topic) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h]))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{%[1]s}[1h])) > 0` $bot) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{%[1]s}[1h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{%[1]s}[1d])) > 0` $bot) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{%[1]s}[1d]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
+          summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(increase(bot_chats_started_total{%[1]s}[1h])) > 0` $bot) }} In the last hour, {{ with query (printf `sum(increase(bot_handover_chats_total{%[1]s}[1h]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(increase(bot_chats_started_total{%[1]s}[1d])) > 0` $bot) }} In the last day, {{ with query (printf `sum(increase(bot_handover_chats_total{%[1]s}[1d]))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
       # The windows that have less than 33% of the usual handovers, minus 3 for chance.
       # That share is lower for a bot whose rate varies much from day to day.
       - record: window:bot_baseline:far_below_usual

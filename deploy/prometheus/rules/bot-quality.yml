@@ -27,6 +27,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
       # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
+      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotEvaluationScoreDropped
         expr: |-
           sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))
@@ -51,7 +52,14 @@ groups:
             / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[7d:1h] offset 4d)) >= 50)
             - sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d:1h]))
             / (sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_count[1d:1h])) >= 1) > 0.05
-            and on (cluster, namespace, job, bot, channel, evaluator) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+            and on (cluster, namespace, job, bot, channel, evaluator) (
+              group without (cluster) (
+                ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+            )
           )
         for: 1h
         keep_firing_for: 10m

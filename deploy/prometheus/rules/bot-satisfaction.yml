@@ -4,6 +4,7 @@ groups:
     interval: 1m
     rules:
       # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
+      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotCSATLow
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d]))
@@ -15,8 +16,20 @@ groups:
             + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h]))) < 3.5
           )
           unless on (cluster, namespace, job, bot, channel) (
-            count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
-            or count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+            group without (cluster) (
+              count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
+            or (
+              group without (cluster) (
+                count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+            )
             unless on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[1d:1h]))
             / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d:1h])) >= 1)
             + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[1d:1h]))) < 3.5
@@ -24,7 +37,11 @@ groups:
           or sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d:1h]))
           / (sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h])) >= 1)
           < 3.5 + clamp(3 / sqrt(sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_count[7d:1h]))), 0.05, 0.3)
-          and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
+          and on (cluster, namespace, job, bot, channel) (
+            group without (cluster) (ALERTS{alertname="BotCSATLow",alertstate="firing"} unless on (cluster) last_over_time(bot_exporter_ready[1d]))
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) ALERTS{alertname="BotCSATLow",alertstate="firing"}
+          )
         for: 1h
         keep_firing_for: 10m
         labels:
@@ -154,6 +171,7 @@ groups:
           unless (
             window:bot_baseline:observations{kpi="csat",window=~"3d|7d"}
             unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+            unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat",cluster=""} offset 3d
           )
         labels:
           kpi: csat

@@ -90,6 +90,7 @@ groups:
           unless (
             window:bot_baseline:observations{kpi="segment_outcome",window=~"3d|7d"}
             unless on (cluster, namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+            unless on (namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome",cluster=""} offset 3d
           )
         labels:
           kpi: segment_outcome

@@ -4,6 +4,7 @@ groups:
     interval: 1m
     rules:
       # Fires if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d.
+      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -21,8 +22,22 @@ groups:
           > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 6m)
           and on (cluster, namespace, job) bot_exporter_ready == 1
           and on (cluster, namespace, job) bot_exporter_ready offset 6m == 1
-          unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
-          or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"})
+          unless on (cluster, namespace, job, bot, channel) (
+            group without (cluster) (
+              count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
+          )
+          or group by (cluster, namespace, job, bot, channel) (
+            group without (cluster) (
+              ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"}
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"}
+          )
           unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[18m])) > 0
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
         for: 1m
@@ -37,6 +52,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
       # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
+      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -54,8 +70,22 @@ groups:
           > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 48m)
           and on (cluster, namespace, job) bot_exporter_ready == 1
           and on (cluster, namespace, job) bot_exporter_ready offset 48m == 1
-          unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
-          or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"})
+          unless on (cluster, namespace, job, bot, channel) (
+            group without (cluster) (
+              count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
+          )
+          or group by (cluster, namespace, job, bot, channel) (
+            group without (cluster) (
+              ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"}
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"}
+          )
           unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[1h])) > 0
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
         for: 1m
@@ -70,6 +100,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
       # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
+      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -82,8 +113,22 @@ groups:
           > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 178m)
           and on (cluster, namespace, job) bot_exporter_ready == 1
           and on (cluster, namespace, job) bot_exporter_ready offset 178m == 1
-          unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
-          or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"})
+          unless on (cluster, namespace, job, bot, channel) (
+            group without (cluster) (
+              count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
+          )
+          or group by (cluster, namespace, job, bot, channel) (
+            group without (cluster) (
+              ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"}
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"}
+          )
           unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[70m])) > 0
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
         for: 1m
@@ -98,6 +143,7 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
       # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
+      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotTrafficStopped
         expr: |-
           count_over_time(
@@ -111,8 +157,22 @@ groups:
           > sum by (cluster, namespace, job, bot, channel) (bot_messages_total{sender="user"} offset 4318m)
           and on (cluster, namespace, job) bot_exporter_ready == 1
           and on (cluster, namespace, job) bot_exporter_ready offset 4318m == 1
-          unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
-          or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"})
+          unless on (cluster, namespace, job, bot, channel) (
+            group without (cluster) (
+              count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
+          )
+          or group by (cluster, namespace, job, bot, channel) (
+            group without (cluster) (
+              ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"}
+              unless on (cluster) last_over_time(bot_exporter_ready[1d])
+            )
+            and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+            or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"}
+          )
           unless sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[70m])) > 0
           and sum by (cluster, namespace, job, bot, channel) (increase(bot_messages_total{sender="user"}[7d:2h])) > 0
         for: 1m

@@ -163,13 +163,15 @@ groups:
                 >= 0.24 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
                 unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1h]))
                 < 0.15 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1h]))
-                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d))
+                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
+                unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 7d))
                 unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
                 + sum by (cluster, namespace, job, bot, channel) (0.9 * increase(bot_baseline_tolerance_total{kpi="handover"}[1d:30m])) / 2
                 >= 0.24 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
                 unless (sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_expected_total{kpi="handover"}[1d:30m]))
                 < 0.15 * sum by (cluster, namespace, job, bot, channel) (increase(bot_baseline_observations_total{kpi="handover"}[1d:30m]))
-                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d))
+                unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
+                unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 7d))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -3628,6 +3630,10 @@ groups:
               expr: |-
                 max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
                 > min by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+                or max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+                > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
+                > on (job) group_left () min by (job) (max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+                > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m]))))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200
@@ -4147,9 +4153,9 @@ groups:
                 type: prometheus
                 uid: prometheus
               expr: |-
-                min by (cluster, namespace, job, basis) (max by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence)
-                and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest) > 0
-                and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence) == 0)
+                min by (cluster, namespace, job, basis) (bot_exporter_state_digest_sequence
+                and on (job, basis, slot) (stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
+                and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0))
               instant: true
               intervalMs: 60000
               maxDataPoints: 43200

@@ -94,6 +94,7 @@ spec:
             unless (
               window:bot_baseline:observations{kpi="handover",window=~"3d|7d"}
               unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 3d
+              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 3d
             )
           labels:
             kpi: handover
@@ -181,7 +182,7 @@ spec:
               or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
               or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h])))
+              Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h])))
               - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h] offset 1d)))
               or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[3h])))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
@@ -190,27 +191,31 @@ spec:
               and (window:bot_baseline:deviation{%[1]s,kpi="handover"} > 1
               or topk(1, window:bot_baseline:deviation{%[1]s,kpi="handover"} > 0.5)))
               or on () window:bot_baseline:observations{%[1]s,kpi="handover",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="handover"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The chat handover rate, if it is above 30% in a window that has enough chats, unless the bot reaches 24% on ordinary days.
-        # In its first week, a bot needs a usual rate of at least half the threshold for that exception.
+        # The chat handover rate, if it is above 30% in a window that has enough chats.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
+        - record: kpi:bot_rate:high
+          expr: |-
+            sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
+            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) > 0.3
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50
+            or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
+            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) > 0.3
+            unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h])))
+            / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h]))) <= 0.3
+            and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
+            unless (
+              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
+              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) <= 0.3
+              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 12.5
+            )
+            and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50
+          labels:
+            kpi: handover
+        # The same rate, unless the bot reaches 24% on ordinary days.
+        # In its first week, a bot needs a usual rate of at least half the threshold for that exception.
         - record: kpi:bot_rate:above_default_threshold
           expr: |-
-            (
-              sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
-              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) > 0.3
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 50
-              or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1d])))
-              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) > 0.3
-              unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[6h])))
-              / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[6h]))) <= 0.3
-              and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_chats_started_total[1h] offset 1d))
-              unless (
-                sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total[1h])))
-                / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) <= 0.3
-                and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1h]))) >= 12.5
-              )
-              and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total[1d]))) >= 50
-            )
+            kpi:bot_rate:high{kpi="handover"}
             unless on (cluster, namespace, job, bot, channel) (
               window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
               + window:bot_baseline:tolerance{kpi="handover",window=~"1h|1d"} / 2
@@ -219,6 +224,7 @@ spec:
                 window:bot_baseline:expected{kpi="handover",window=~"1h|1d"}
                 < 0.15 * window:bot_baseline:observations{kpi="handover",window=~"1h|1d"}
                 unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover"} offset 7d
+                unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="handover",cluster=""} offset 7d
               )
             )
           labels:
@@ -254,15 +260,15 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1h])))
+              http://localhost:3000/d/bot-handover?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1h])))
               / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1h]))) > 0.3
               and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1h]))) >= 50` $bot) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h])))
+              Users ask for a human agent in a high percentage of chats.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h])))
               - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h] offset 1d)))
               or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="escalated"}[1h])))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotHandoverRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotHandoverRateHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1h]))) > 0` $bot) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1d]))) > 0` $bot) }} In the last day, {{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1d])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the chat handover rate rose above 30%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1h]))) > 0` $bot) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_started_total{%[1]s}[1d]))) > 0` $bot) }} In the last day, {{ with query (printf `sum(max without (instance, pod) (increase(bot_handover_chats_total{%[1]s}[1d])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} chats had a handover.{{ end }}'
         # The windows that have less than 33% of the usual handovers, minus 3 for chance.
         # That share is lower for a bot whose rate varies much from day to day.
         - record: window:bot_baseline:far_below_usual
@@ -575,6 +581,7 @@ spec:
             unless (
               window:bot_baseline:observations{kpi="fallback",window=~"3d|7d"}
               unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback"} offset 3d
+              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="fallback",cluster=""} offset 3d
             )
           labels:
             kpi: fallback
@@ -673,13 +680,19 @@ spec:
               and (window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 1
               or topk(1, window:bot_baseline:deviation{%[1]s,kpi="fallback"} > 0.5)))
               or on () window:bot_baseline:observations{%[1]s,kpi="fallback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="fallback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="fallback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The fallback rate, if it is above 20% in a window that has enough bot messages, unless very few chats cause it.
+        # The fallback rate, if it is above 20% in a window that has enough bot messages.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-        - record: kpi:bot_rate:above_default_threshold
+        - record: kpi:bot_rate:high
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_fallbacks_total[1h])))
             / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) > 0.2
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="bot"}[1h]))) >= 100
+          labels:
+            kpi: fallback
+        # The same rate, unless very few chats cause it.
+        - record: kpi:bot_rate:above_default_threshold
+          expr: |-
+            kpi:bot_rate:high{kpi="fallback"}
             unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="fallback",window="1h"}
             < 0.12 * window:bot_baseline:observations{kpi="fallback",window="1h"}
           labels:
@@ -717,7 +730,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'A high percentage of the bot''s messages are fallbacks, which the bot sends when it does not understand the user.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotFallbackRateHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotFallbackRateHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_messages_total{%[1]s,sender="bot"}[1h]))) > 0` $bot) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_fallbacks_total{%[1]s}[1h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the fallback rate rose above 20%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_messages_total{%[1]s,sender="bot"}[1h]))) > 0` $bot) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_fallbacks_total{%[1]s}[1h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} bot messages were fallbacks.{{ end }}'
     - name: bot-chats.alerts.abandonment
       interval: 1m
       rules:
@@ -805,6 +818,7 @@ spec:
             unless (
               window:bot_baseline:observations{kpi="abandonment",window=~"3d|7d"}
               unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment"} offset 3d
+              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="abandonment",cluster=""} offset 3d
             )
           labels:
             kpi: abandonment
@@ -897,7 +911,7 @@ spec:
               or topk(1, window:bot_baseline:deviation{%[1]s,kpi="abandonment"} > 0.5)))
               or on () window:bot_baseline:observations{%[1]s,kpi="abandonment",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h])))
+              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h])))
               - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h] offset 1d)))
               or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[3h])))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
@@ -950,11 +964,11 @@ spec:
           annotations:
             dashboard_url: http://localhost:3000/d/bot-chats?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
-              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h])))
+              A high percentage of chats end with an unanswered user message, or right after the bot failed to understand the user. Only engaged chats (chats with a user message or a handover) are included.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h])))
               - (sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h] offset 1d)))
               or 0 * sum by (topic) (max without (instance, pod) (increase(bot_topic_chats_total{%[1]s,outcome="abandoned"}[6h])))) > 0)` $bot) }}{{ with . | first | label "topic" }} Compared with yesterday, the number of such chats increased most for the topic "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotChatsAbandoned{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotChatsAbandoned.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{%[1]s,outcome!="unengaged"}[6h]))) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{%[1]s,outcome="abandoned"}[6h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the abandonment rate rose above 30%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{%[1]s,outcome!="unengaged"}[6h]))) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(max without (instance, pod) (increase(bot_chats_outcome_total{%[1]s,outcome="abandoned"}[6h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} engaged chats were abandoned.{{ end }}'
     - name: bot-segments.alerts.segment_outcome
       interval: 2m
       rules:
@@ -1045,6 +1059,7 @@ spec:
             unless (
               window:bot_baseline:observations{kpi="segment_outcome",window=~"3d|7d"}
               unless on (cluster, namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome"} offset 3d
+              unless on (namespace, job, bot, channel, segment, outcome) bot_baseline_observations_total{kpi="segment_outcome",cluster=""} offset 3d
             )
           labels:
             kpi: segment_outcome
@@ -1234,6 +1249,7 @@ spec:
             unless (
               window:bot_baseline:observations{kpi="negative_feedback",window=~"3d|7d"}
               unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback"} offset 3d
+              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="negative_feedback",cluster=""} offset 3d
             )
           labels:
             kpi: negative_feedback
@@ -1339,9 +1355,9 @@ spec:
               and (window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 1
               or topk(1, window:bot_baseline:deviation{%[1]s,kpi="negative_feedback"} > 0.5)))
               or on () window:bot_baseline:observations{%[1]s,kpi="negative_feedback",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf `window:bot_baseline:observed{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative in the last {{ $window }}, where {{ with query (printf `window:bot_baseline:expected{%[1]s,window=%[2]q,kpi="negative_feedback"}` $bot $window) }}{{ . | first | value | printf "%.0f are" | reReplaceAll "^1 are" "1 is" }}{{ end }} usual{{ else }}the last day has no data that could show a recovery{{ end }}.
-        # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings, unless very few chats cause it.
+        # The negative feedback rate, if it is above 40% in a window that has enough feedback ratings.
         # A window of several hours does not count if its last quarter, or a shorter window, shows a recovery.
-        - record: kpi:bot_rate:above_default_threshold
+        - record: kpi:bot_rate:high
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating="negative"}[1d])))
             / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) > 0.4
@@ -1349,6 +1365,12 @@ spec:
             / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[6h]))) <= 0.4
             and sum by (cluster, namespace, job, bot, channel) (last_over_time(bot_feedback_ratings{rating=~"positive|negative"}[1h] offset 1d))
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (delta(bot_feedback_ratings{rating=~"positive|negative"}[1d]))) >= 100
+          labels:
+            kpi: negative_feedback
+        # The same rate, unless very few chats cause it.
+        - record: kpi:bot_rate:above_default_threshold
+          expr: |-
+            kpi:bot_rate:high{kpi="negative_feedback"}
             unless on (cluster, namespace, job, bot, channel) window:bot_baseline:observed{kpi="negative_feedback",window="1d"}
             < 0.24 * window:bot_baseline:observations{kpi="negative_feedback",window="1d"}
           labels:
@@ -1386,11 +1408,12 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-feedback?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'A high percentage of the feedback ratings for the bot''s responses are negative (thumbs down).{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotNegativeFeedbackHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotNegativeFeedbackHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(max without (instance, pod) (delta(bot_feedback_ratings{%[1]s,rating=~"positive|negative"}[1d]))) > 0` $bot) }} In the last day, {{ with query (printf `sum(max without (instance, pod) (delta(bot_feedback_ratings{%[1]s,rating="negative"}[1d])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the negative feedback rate rose above 40%.{{ with query (printf `sum(max without (instance, pod) (delta(bot_feedback_ratings{%[1]s,rating=~"positive|negative"}[1d]))) > 0` $bot) }} In the last day, {{ with query (printf `sum(max without (instance, pod) (delta(bot_feedback_ratings{%[1]s,rating="negative"}[1d])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} feedback ratings were negative.{{ end }}'
     - name: bot-satisfaction.alerts
       interval: 1m
       rules:
         # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
+        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotCSATLow
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d])))
@@ -1402,8 +1425,20 @@ spec:
               + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h])))) < 3.5
             )
             unless on (cluster, namespace, job, bot, channel) (
-              count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
-              or count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+              group without (cluster) (
+                count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[1d:10m])
+              or (
+                group without (cluster) (
+                  count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+                  unless on (cluster) last_over_time(bot_exporter_ready[1d])
+                )
+                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+                or ignoring (cluster) count_over_time(ALERTS{alertname="BotCSATDropped",alertstate="firing",severity!="info"}[7d:10m])
+              )
               unless on (cluster, namespace, job, bot, channel) sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[1d:1h])))
               / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d:1h]))) >= 1)
               + 3 / sqrt(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[1d:1h])))) < 3.5
@@ -1411,7 +1446,11 @@ spec:
             or sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d:1h])))
             / (sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h]))) >= 1)
             < 3.5 + clamp(3 / sqrt(sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_count[7d:1h])))), 0.05, 0.3)
-            and on (cluster, namespace, job, bot, channel) ALERTS{alertname="BotCSATLow",alertstate="firing"}
+            and on (cluster, namespace, job, bot, channel) (
+              group without (cluster) (ALERTS{alertname="BotCSATLow",alertstate="firing"} unless on (cluster) last_over_time(bot_exporter_ready[1d]))
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) ALERTS{alertname="BotCSATLow",alertstate="firing"}
+            )
           for: 1h
           keep_firing_for: 10m
           labels:
@@ -1541,6 +1580,7 @@ spec:
             unless (
               window:bot_baseline:observations{kpi="csat",window=~"3d|7d"}
               unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat"} offset 3d
+              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="csat",cluster=""} offset 3d
             )
           labels:
             kpi: csat
@@ -1635,6 +1675,7 @@ spec:
       interval: 1m
       rules:
         # Fires if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d.
+        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1652,8 +1693,22 @@ spec:
             > sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 6m))
             and on (cluster, namespace, job) bot_exporter_ready == 1
             and on (cluster, namespace, job) bot_exporter_ready offset 6m == 1
-            unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
-            or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"})
+            unless on (cluster, namespace, job, bot, channel) (
+              group without (cluster) (
+                count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="8m",severity="critical"}[8m])
+            )
+            or group by (cluster, namespace, job, bot, channel) (
+              group without (cluster) (
+                ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"}
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="8m",severity="critical"}
+            )
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[18m]))) > 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
           for: 1m
@@ -1668,6 +1723,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
+        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1685,8 +1741,22 @@ spec:
             > sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 48m))
             and on (cluster, namespace, job) bot_exporter_ready == 1
             and on (cluster, namespace, job) bot_exporter_ready offset 48m == 1
-            unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
-            or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"})
+            unless on (cluster, namespace, job, bot, channel) (
+              group without (cluster) (
+                count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="50m",severity="critical"}[50m])
+            )
+            or group by (cluster, namespace, job, bot, channel) (
+              group without (cluster) (
+                ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"}
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="50m",severity="critical"}
+            )
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[1h]))) > 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
           for: 1m
@@ -1701,6 +1771,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
+        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1713,8 +1784,22 @@ spec:
             > sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 178m))
             and on (cluster, namespace, job) bot_exporter_ready == 1
             and on (cluster, namespace, job) bot_exporter_ready offset 178m == 1
-            unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
-            or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"})
+            unless on (cluster, namespace, job, bot, channel) (
+              group without (cluster) (
+                count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3h"}[3h])
+            )
+            or group by (cluster, namespace, job, bot, channel) (
+              group without (cluster) (
+                ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"}
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3h",severity="warning"}
+            )
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[70m]))) > 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
           for: 1m
@@ -1729,6 +1814,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
+        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotTrafficStopped
           expr: |-
             count_over_time(
@@ -1742,8 +1828,22 @@ spec:
             > sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (bot_messages_total{sender="user"} offset 4318m))
             and on (cluster, namespace, job) bot_exporter_ready == 1
             and on (cluster, namespace, job) bot_exporter_ready offset 4318m == 1
-            unless on (cluster, namespace, job, bot, channel) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
-            or group by (cluster, namespace, job, bot, channel) (ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"})
+            unless on (cluster, namespace, job, bot, channel) (
+              group without (cluster) (
+                count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) count_over_time(ALERTS{alertname="BotTrafficStopped",alertstate="firing",window!="3d"}[4d:1h])
+            )
+            or group by (cluster, namespace, job, bot, channel) (
+              group without (cluster) (
+                ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"}
+                unless on (cluster) last_over_time(bot_exporter_ready[1d])
+              )
+              and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+              or ignoring (cluster) ALERTS{alertname="BotTrafficStopped",alertstate="firing",window="3d",severity="warning"}
+            )
             unless sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[70m]))) > 0
             and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_messages_total{sender="user"}[7d:2h]))) > 0
           for: 1m
@@ -1844,6 +1944,7 @@ spec:
             unless (
               window:bot_baseline:observations{kpi="llm_errors",window=~"3d|7d"}
               unless on (cluster, namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors"} offset 3d
+              unless on (namespace, job, bot, channel) bot_baseline_observations_total{kpi="llm_errors",cluster=""} offset 3d
             )
           labels:
             kpi: llm_errors
@@ -1937,7 +2038,7 @@ spec:
               or topk(1, window:bot_baseline:deviation{%[1]s,kpi="llm_errors"} > 0.5)))
               or on () window:bot_baseline:observations{%[1]s,kpi="llm_errors",window="1d"} > 0` $bot) }}{{ $window := . | first | label "window" }}{{ with query (printf "1000 * (time() - clamp_min(vector(2 * %f), 10800))" (parseDuration $window)) }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -604800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))
+              A high percentage of the bot's LLM calls fail. The figures leave out the rest of a chat after 2 such events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))
               - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h] offset 1d)))
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[3h])))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
@@ -1996,15 +2097,15 @@ spec:
             severity: warning
           annotations:
             dashboard_url: |-
-              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))
+              http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))
               / sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[15m]))) > 0.1
               and sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[15m]))) >= 50` $bot) }}{{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ else }}{{ with query "1000 * vector(time() + -43200)" }}{{ . | first | value | printf "%.0f" }}{{ end }}{{ end }}&to=now
             description: |-
-              A high percentage of the bot's LLM calls fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))
+              A high percentage of the bot's LLM calls fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))
               - (sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m] offset 1d)))
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, errors increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelErrorsHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate rose above 10%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[15m]))) > 0` $bot) }} In the last 15 minutes, {{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[6h]))) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[6h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Bot {{ $labels.bot }} on {{ $labels.channel }}: the LLM error rate rose above 10%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[15m]))) > 0` $bot) }} In the last 15 minutes, {{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[15m])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}{{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s}[6h]))) > 0` $bot) }} In the last 6 hours, {{ with query (printf `sum(max without (instance, pod) (increase(bot_llm_calls_total{%[1]s,error!=""}[6h])))` $bot) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} LLM calls failed.{{ end }}'
     - name: bot-llm.alerts
       interval: 1m
       rules:
@@ -2027,7 +2128,7 @@ spec:
           annotations:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: |-
-              The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))
+              The threshold for bot {{ $labels.bot }} on {{ $labels.channel }} is 2 times the usual cost, plus 5 {{ $labels.currency }}. The usual cost is the higher of two amounts: the cost in the same period last week, and last week's cost per chat times the current number of chats. The bot may be making more LLM calls, or using more tokens per call.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}{{ with query (printf `topk(1, sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))
               - (sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d] offset 1d)))
               or 0 * sum by (model) (max without (instance, pod) (increase(bot_llm_cost_total{%[1]s}[1d])))) > 0)` $bot) }}{{ with . | first | label "model" }} Compared with yesterday, the cost increased most for the model "{{ . }}".{{ end }}{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotModelCostHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotModelCostHigh.md
@@ -2119,6 +2220,7 @@ spec:
             unless (
               window:bot_baseline:observations{kpi="tool_errors",window=~"3d|7d"}
               unless on (cluster, namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors"} offset 3d
+              unless on (namespace, job, bot, channel, tool) bot_baseline_observations_total{kpi="tool_errors",cluster=""} offset 3d
             )
           labels:
             kpi: tool_errors
@@ -2248,7 +2350,7 @@ spec:
             dashboard_url: http://localhost:3000/d/bot-llm?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
             description: 'A high percentage of the calls to one tool fail.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotToolErrorsHigh{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotToolErrorsHigh.md
-            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` $labels.cluster $labels.namespace $labels.job $labels.bot $labels.channel }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate rose above 20%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{%[1]s,tool=%[2]q}[1h]))) > 0` $bot $labels.tool) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{%[1]s,tool=%[2]q,error!=""}[1h])))` $bot $labels.tool) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed.{{ end }}'
+            summary: '{{ $bot := printf `cluster=%q,namespace=%q,job=%q,bot=%q,channel=%q` (or (and (query (printf `bot_exporter_ready{cluster=%q}` $labels.cluster)) $labels.cluster) ``) $labels.namespace $labels.job $labels.bot $labels.channel }}Tool {{ $labels.tool }} of bot {{ $labels.bot }} on {{ $labels.channel }}: the tool error rate rose above 20%.{{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{%[1]s,tool=%[2]q}[1h]))) > 0` $bot $labels.tool) }} In the last hour, {{ with query (printf `sum(max without (instance, pod) (increase(bot_tool_calls_total{%[1]s,tool=%[2]q,error!=""}[1h])))` $bot $labels.tool) }}{{ . | first | value | printf "%.0f" }}{{ end }} of {{ . | first | value | printf "%.0f" }} calls failed.{{ end }}'
     - name: bot-quality.alerts
       interval: 1m
       rules:
@@ -2276,6 +2378,7 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
         # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
+        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotEvaluationScoreDropped
           expr: |-
             sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
@@ -2300,7 +2403,14 @@ spec:
               / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[7d:1h] offset 4d))) >= 50)
               - sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d:1h])))
               / (sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_count[1d:1h]))) >= 1) > 0.05
-              and on (cluster, namespace, job, bot, channel, evaluator) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+              and on (cluster, namespace, job, bot, channel, evaluator) (
+                group without (cluster) (
+                  ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+                  unless on (cluster) last_over_time(bot_exporter_ready[1d])
+                )
+                and on (cluster, namespace, job) last_over_time(bot_exporter_ready[1d])
+                or ignoring (cluster) ALERTS{alertname="BotEvaluationScoreDropped",alertstate="firing"}
+              )
             )
           for: 1h
           keep_firing_for: 10m
@@ -2483,6 +2593,10 @@ spec:
           expr: |-
             max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
             > min by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+            or max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+            > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m])))
+            > on (job) group_left () min by (job) (max by (cluster, namespace, job) (last_over_time(bot_exporter_partitions[5m]))
+            > count by (cluster, namespace, job) (max by (cluster, namespace, job, partition) (last_over_time(bot_exporter_partitions[5m]))))
           for: 10m
           labels:
             module: exporter
@@ -2580,9 +2694,9 @@ spec:
         # Fires if replicas report different hashes of their state at the same position in the stream.
         - alert: BotReplicasDiverged
           expr: |-
-            min by (cluster, namespace, job, basis) (max by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence)
-            and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest) > 0
-            and stddev by (cluster, namespace, job, basis, slot) (bot_exporter_state_digest_sequence) == 0)
+            min by (cluster, namespace, job, basis) (bot_exporter_state_digest_sequence
+            and on (job, basis, slot) (stddev by (job, basis, slot) (bot_exporter_state_digest) > 0
+            and stddev by (job, basis, slot) (bot_exporter_state_digest_sequence) == 0))
           labels:
             module: exporter
             severity: warning

@@ -1,0 +1,88 @@
+package rules
+
+import (
+	"fmt"
+	"maps"
+	"slices"
+	"testing"
+	"time"
+
+	"github.com/prometheus/prometheus/model/labels"
+	"github.com/prometheus/prometheus/promql"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/self"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
+)
+
+// withExternalCluster adds a label to the output of every rule, as vmalert does with -external.label.
+func withExternalCluster(file ruleFile) ruleFile {
+	for _, group := range file.Groups {
+		for i, r := range group.Rules {
+			group.Rules[i].Labels = map[string]string{"cluster": "external"}
+			maps.Copy(group.Rules[i].Labels, r.Labels)
+		}
+	}
+	return file
+}
+
+// withExporter adds a ready exporter for the first series, unless the history has an exporter.
+func (h history) withExporter() history {
+	if slices.ContainsFunc(h.History, func(s promql.Series) bool { return s.Metric.Get("__name__") == self.Ready.Name }) {
+		return h
+	}
+	target := h.History[0].Metric.MatchLabels(true, "cluster", "namespace", "job")
+	ready := promql.Series{Metric: labels.NewBuilder(target).Set("__name__", self.Ready.Name).Labels()}
+	for _, point := range h.History[0].Floats {
+		ready.Floats = append(ready.Floats, promql.FPoint{T: point.T, F: 1})
+	}
+	return history{append(slices.Clone(h.History), ready)}
+}
+
+// evaluateWithBothRulers is like evaluate, and also checks that an external cluster label changes no alert.
+func (h history) evaluateWithBothRulers(t *testing.T, alerts []*Alert, from, until, every time.Duration) []promtest.Alert {
+	t.Helper()
+	result := h.evaluate(t, alerts, from, until, every)
+	if h.History[0].Metric.Has("cluster") {
+		return result
+	}
+	describe := func(list []promtest.Alert) (lines []string) {
+		for _, a := range list {
+			lines = append(lines, fmt.Sprint(a.Labels.MatchLabels(false, "cluster"), a.From, a.Until))
+		}
+		return lines
+	}
+	external := h.withExporter().evaluateFile(t, withExternalCluster(fileOf(alerts)), from, until, every)
+	assert.ElementsMatch(t, describe(result), describe(external), "with an external cluster label")
+	return result
+}
+
+func TestSummaryFindsScrapedSeriesDespiteAnExternalCluster(t *testing.T) {
+	h := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).withExporter()
+	for _, a := range rulesNamed(t, handoverAlert, "{}") {
+		if a.Suffix != fixed {
+			continue
+		}
+		rules := fileOf([]*Alert{a}).Groups[0].Rules
+		summary := rules[len(rules)-1].Annotations["summary"]
+		external := h.labeled("cluster", "external")
+		sample := promql.Sample{T: (onset + 5*time.Hour).Milliseconds(), Metric: external.History[0].Metric}
+		assert.Contains(t, h.expandAnnotation(t, summary, sample), "20 of 40 chats")
+		assert.Contains(t, external.expandAnnotation(t, summary, sample), "20 of 40 chats")
+		return
+	}
+	require.Fail(t, "the alert has no fixed threshold")
+}
+
+func TestAlertOfOneClusterDoesNotSpreadToUnlabeledSeries(t *testing.T) {
+	broken := handoverBot(t, "a", 40, 0.1, phase{6, 40, 0.5}).withExporter().labeled("cluster", "remote")
+	healthy := handoverBot(t, "a", 40, 0.1).withExporter()
+
+	alerts := history{slices.Concat(broken.History, healthy.History)}.afterOnset(t, "alerts: {"+handoverAlert+": {severity: critical}}", 6)
+
+	require.NotEmpty(t, alerts)
+	for _, a := range alerts {
+		assert.Equal(t, "remote", a.Labels.Get("cluster"))
+	}
+}
