@@ -142,9 +142,6 @@ func (a *Alert) prometheusRule(cfg Config) rule {
 		Annotations: a.annotations(cfg, "$labels", func(text string) string { return text })}
 	condition, _, _ := strings.Cut(a.Threshold, ". ")
 	r.comment = "Fires if " + strings.Join(strings.Fields(condition), " ") + "."
-	if strings.Contains(r.Expr, "group without (cluster)") {
-		r.comment += "\n\"group without (cluster)\" removes an external label that vmalert or Thanos Ruler may have added."
-	}
 	r.Annotations["summary"] = cmp.Or(a.facts, a.Summary)
 	r.Annotations["description"] += a.Cause + a.whyCommand()
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to

@@ -27,7 +27,6 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
       # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
-      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotEvaluationScoreDropped
         expr: |-
           sum by (cluster, namespace, job, bot, channel, evaluator) (increase(bot_evaluation_score_sum[1d]))

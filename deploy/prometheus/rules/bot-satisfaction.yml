@@ -4,7 +4,6 @@ groups:
     interval: 1m
     rules:
       # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
-      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotCSATLow
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d]))

@@ -4,7 +4,6 @@ groups:
     interval: 1m
     rules:
       # Fires if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d.
-      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -52,7 +51,6 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
       # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
-      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -100,7 +98,6 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
       # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
-      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -143,7 +140,6 @@ groups:
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
       # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
-      # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
       - alert: BotTrafficStopped
         expr: |-
           count_over_time(

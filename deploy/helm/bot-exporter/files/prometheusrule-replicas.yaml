@@ -1413,7 +1413,6 @@ spec:
       interval: 1m
       rules:
         # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
-        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotCSATLow
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d])))
@@ -1675,7 +1674,6 @@ spec:
       interval: 1m
       rules:
         # Fires if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d.
-        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1723,7 +1721,6 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
-        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1771,7 +1768,6 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
-        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1814,7 +1810,6 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
         # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
-        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotTrafficStopped
           expr: |-
             count_over_time(
@@ -2378,7 +2373,6 @@ spec:
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
         # Fires if the average score has changed sharply in the last 1d, or has been lower for 4d.
-        # "group without (cluster)" removes an external label that vmalert or Thanos Ruler may have added.
         - alert: BotEvaluationScoreDropped
           expr: |-
             sum by (cluster, namespace, job, bot, channel, evaluator) (max without (instance, pod) (increase(bot_evaluation_score_sum[1d])))
