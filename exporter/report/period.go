@@ -91,6 +91,11 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 			return p, fmt.Errorf("invalid --to: %w", err)
 		}
 	}
+	// Days that have yet to come would move the previous period further back.
+	today := wholeStep(now, Day)
+	if !last.From.Before(today.To) && !isCurrentCalendarPeriod(first.From, last.To, now) {
+		last = today
+	}
 	p.requested = timetext.TimeRange{From: first.From, To: last.To}
 	p.TimeRange = p.requested
 	if p.To.After(now) {
@@ -106,6 +111,14 @@ func ParsePeriod(from, to string, now time.Time, zone *time.Location) (Period, e
 		return p, fmt.Errorf("--to=%s must not be before --from=%s", to, from)
 	}
 	return p, nil
+}
+
+// isCurrentCalendarPeriod reports whether a range is exactly this month, quarter or year. Such a period is compared with the same
+// part of the month, quarter or year before.
+func isCurrentCalendarPeriod(from, to, now time.Time) bool {
+	return slices.ContainsFunc([]Step{Month, quarter, year}, func(step Step) bool {
+		return from.Equal(startOf(now, step)) && to.Equal(startOfNext(now, step))
+	})
 }
 
 // movesWithTheClock reports whether a valid time flag, such as 7d, selects another time in each second.

@@ -229,3 +229,25 @@ func TestPeriodIsRoundedToAtLeastOneIntervalOfTheSource(t *testing.T) {
 		})
 	}
 }
+
+func TestEndDateInTheFutureMeansToday(t *testing.T) {
+	for _, from := range []string{"2026-11-01", "2026-12-01", "2026-12-10", "today", "3h"} {
+		for _, to := range []string{"2026-12-17", "2026-12-17 00:00", "2027-01", "2099-12-31", "now+3d"} {
+			require.Equal(t, periodOf(t, from, "today", pageNow), periodOf(t, from, to, pageNow), "from %s to %s", from, to)
+		}
+	}
+}
+
+func TestCurrentCalendarPeriodIsComparedWithTheSamePartOfThePreviousOne(t *testing.T) {
+	for period, want := range map[[2]string]string{
+		{"now/M", "now/M"}:           "from 2026-11-01 00:00 to 2026-11-16 10:00",
+		{"2026-12-01", "2026-12-31"}: "from 2026-11-01 00:00 to 2026-11-16 10:00",
+		{"2026-10-01", "2026-12-31"}: "from 2026-07-01 00:00 to 2026-09-16 10:00",
+		{"2026-01-01", "2026-12-31"}: "from 2025-01-01 00:00 to 2025-12-16 10:00",
+		{"2026-12-14", "2026-12-20"}: "from 2026-12-07 00:00 to 2026-12-09 10:00",
+		{"now-1w/w", "now/w"}:        "from 2026-11-23 00:00 to 2026-12-02 10:00",
+	} {
+		p := periodOf(t, period[0], period[1], pageNow)
+		require.Equal(t, want, p.Previous(p.TimeRange).String(), period)
+	}
+}
