@@ -23,7 +23,8 @@ func FormatValue(u collectors.Unit, v float64) string {
 	case u == collectors.UnitRatio:
 		return fmt.Sprintf("%.1f%%", 100*v)
 	case u == collectors.UnitSeconds:
-		return time.Duration(v * float64(time.Second)).Round(time.Duration(precision(u, v) * float64(time.Second))).String()
+		step := time.Duration(math.Round(precision(u, v) * float64(time.Second)))
+		return time.Duration(v * float64(time.Second)).Round(step).String()
 	case u == collectors.UnitMoney:
 		return strconv.FormatFloat(v, 'f', moneyDecimals(v), 64)
 	case u == collectors.UnitScore || u == collectors.UnitMean:
@@ -38,8 +39,9 @@ func precision(u collectors.Unit, v float64) float64 {
 	switch {
 	case u == collectors.UnitRatio:
 		return 0.001
-	case u == collectors.UnitSeconds && v < 60:
-		return 0.1
+	case u == collectors.UnitSeconds && v < 60: // three significant digits, down to microseconds
+		magnitude := math.Floor(math.Log10(max(math.Abs(v), 1e-4)))
+		return math.Pow10(int(magnitude) - 2)
 	case u == collectors.UnitMoney:
 		return math.Pow10(-moneyDecimals(v))
 	case u == collectors.UnitScore || u == collectors.UnitMean:

@@ -16,9 +16,12 @@ import (
 
 func TestValuesHaveThePrecisionOfTheirUnit(t *testing.T) {
 	for unit, cases := range map[collectors.Unit]map[float64]string{
-		collectors.UnitMoney:   {0: "0.00", 1e-13: "0.00", 2e-9: "0.0000000020", 0.00012: "0.00012", -0.0099: "-0.0099", 0.01: "0.01"},
-		collectors.UnitSeconds: {59.44: "59.4s", 60.4: "1m0s"},
-		collectors.UnitMean:    {1.234: "1.23", math.Inf(1): None},
+		collectors.UnitMoney: {0: "0.00", 1e-13: "0.00", 2e-9: "0.0000000020", 0.00012: "0.00012", -0.0099: "-0.0099", 0.01: "0.01"},
+		collectors.UnitSeconds: {
+			0: "0s", 1e-13: "0s", 0.0004321: "432µs", 0.039: "39ms", 0.9124: "912ms", 0.9996: "1s", 1.474: "1.47s",
+			59.44: "59.4s", 60.4: "1m0s",
+		},
+		collectors.UnitMean: {1.234: "1.23", math.Inf(1): None},
 	} {
 		for v, want := range cases {
 			assert.Equal(t, want, FormatValue(unit, v))

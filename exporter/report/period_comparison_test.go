@@ -138,7 +138,8 @@ func TestPointsMatchTheDisplayedValuesAndPercentagesAreExact(t *testing.T) {
 		{collectors.UnitMoney, 0.034, 0.011, "+209%"},
 		{collectors.UnitMoney, 0.0249, 0.0101, "+147%"},
 		{collectors.UnitSeconds, 1.44, 1.36, "+6%"},
-		{collectors.UnitSeconds, 1.44, 0.01, ""}, // the previous value is shown as 0s
+		{collectors.UnitSeconds, 0.03, 0.01, "+200%"},
+		{collectors.UnitSeconds, 1.44, 1e-7, ""}, // the previous value is shown as 0s
 		{collectors.UnitCount, 3, 2, "+50%"},
 		{collectors.UnitCount, 3, 0, ""},
 		{collectors.UnitCount, 3, math.NaN(), ""},
