@@ -47,7 +47,7 @@ func (b *builder) addModules(catalog, columns, periodUsers []*collectors.Module)
 				}
 			}
 		}
-		yield(b.warningRows())
+		yield(slices.Concat(b.previousPeriodRows(), b.warningRows()))
 	}
 }
 

@@ -149,10 +149,15 @@ func (r *Report) comparisonNote() string {
 		log := r.result.Coverage[0]
 		return "The chat log runs from " + r.moment(log.From) + " to " + r.moment(log.To) + "."
 	}
-	if gap, ok := r.comparisonGap(); ok {
+	previous := "The previous period is " + rangeName(r.Period.Previous(r.Period.TimeRange)) + "."
+	switch gap, missing := r.comparisonGap(); {
+	case !missing:
+		return previous
+	case r.isCompared(): // as in a report by day
+		return previous + " Some previous values are missing, because " + r.describeGap(gap) + "."
+	default:
 		return "The report has no comparison with the previous period, because " + r.describeGap(gap) + "."
 	}
-	return "The previous period is " + rangeName(r.Period.Previous(r.Period.TimeRange)) + "."
 }
 
 // describeGap returns a phrase that describes a gap in the data.

@@ -6,6 +6,7 @@ import (
 	"encoding/base64"
 	"html/template"
 	"io"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -66,7 +67,8 @@ func MessagePage(w io.Writer, c Controls, title, text string) error {
 
 func (r *Report) page(controls *controlsView) pageData {
 	b := newPageBuilder(r, controls)
-	p := pageData{Title: r.title(), Subtitle: r.comparisonNote(), Controls: controls, Warnings: r.Warnings, About: r.result.About}
+	p := pageData{Title: r.title(), Controls: controls, Warnings: r.Warnings, About: r.result.About}
+	p.Subtitle = strings.TrimSpace(r.comparisonNote() + " " + r.unequalPeriodsNote())
 	p.Overview = b.overview()
 	p.Sections = b.sections()
 	p.Notes = b.notes()

@@ -1,0 +1,60 @@
+package report
+
+import (
+	"fmt"
+	"math"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// previousPeriodRows returns the row of CSV and JSON that names the previous period, or nil if there are no previous values. Like a
+// warning, the row has the first date of the period, and no bot or channel.
+func (b *builder) previousPeriodRows() []Row {
+	if !b.isCompared() {
+		return nil
+	}
+	previous := b.Period.Previous(b.Period.TimeRange)
+	return []Row{{
+		Module: "Period", KPI: "Previous period", Item: previous.From.Format(time.RFC3339) + "/" + previous.To.Format(time.RFC3339),
+		Group: b.groupColumns(b.Period.TimeRange, make([]string, len(b.query.By))),
+		Unit:  collectors.UnitSeconds, Value: previous.Length().Seconds(), Previous: math.NaN(),
+	}}
+}
+
+// unequalPeriodsNote says why the totals of the previous period differ even if the traffic is steady, or returns "".
+func (r *Report) unequalPeriodsNote() string {
+	if _, missing := r.comparisonGap(); missing || !r.isCompared() {
+		return ""
+	}
+	current := r.Period.TimeRange
+	previous := r.Period.Previous(current)
+	if r.rounded && (current.Length()-previous.Length()).Abs() > gapTolerance(current) {
+		return fmt.Sprintf("After rounding, it has %.0f minutes and this period has %.0f, which affects the totals.",
+			previous.Length().Minutes(), current.Length().Minutes())
+	}
+	before := workingDays(previous)
+	now := workingDays(current)
+	if math.Abs(now-before) < 0.1 {
+		return ""
+	}
+	before = roundToTenth(before)
+	now = roundToTenth(now)
+	unit := "working days"
+	if before == 1 {
+		unit = "working day"
+	}
+	return fmt.Sprintf("It has %g %s (Monday to Friday) and this period has %g, which can affect the totals.", before, unit, now)
+}
+
+// workingDays returns the number of days from Monday to Friday in s. A part of a day counts as a fraction.
+func workingDays(s timetext.TimeRange) float64 {
+	days := 0.0
+	for _, part := range (Period{TimeRange: s}).Split(Day) {
+		if weekday := part.From.Weekday(); weekday != time.Saturday && weekday != time.Sunday {
+			days += part.Length().Seconds() / wholeStep(part.From, Day).Length().Seconds()
+		}
+	}
+	return days
+}
