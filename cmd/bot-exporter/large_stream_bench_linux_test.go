@@ -2,6 +2,7 @@ package main
 
 import (
 	"fmt"
+	"net/http"
 	"os"
 	"os/exec"
 	"regexp"
@@ -19,10 +20,10 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
-// storeLargeStream starts a NATS server whose stream has about ten million events from the last seven
+// storeLargeStream starts a NATS server whose stream has about the wanted number of events from the last seven
 // days. For the last two hours, the shop bot has often answered with a fallback on the web channel.
-func storeLargeStream(b *testing.B) (url string, events int) {
-	const week, wanted, sampleRate = 7 * 24 * time.Hour, 1e7, 20
+func storeLargeStream(b *testing.B, wanted float64) (url string, events int) {
+	const week, sampleRate = 7 * 24 * time.Hour, 20
 	now := time.Now()
 	cfg := simulate.Config{Seed: 1, Start: now.Add(-week), ChatsPerHour: sampleRate, Punctual: true}
 	var sampled float64
@@ -77,7 +78,7 @@ func measureProcess(b *testing.B, cmd *exec.Cmd) (out string, seconds, megabytes
 // BenchmarkWhyOnLargeStream runs why on ten million stored events, first with its default budget and
 // then on the whole stream. It reports the ratio of the CPU times, and the peak memory of each run.
 func BenchmarkWhyOnLargeStream(b *testing.B) {
-	url, events := storeLargeStream(b)
+	url, events := storeLargeStream(b, 1e7)
 	why := func(args ...string) (seconds, megabytes float64) {
 		cmd := proctest.Self(asProgram+"=1", append([]string{"why", "Fallback rate", "--nats.url=" + url}, args...)...)
 		out, seconds, megabytes := measureProcess(b, cmd)
@@ -95,4 +96,27 @@ func BenchmarkWhyOnLargeStream(b *testing.B) {
 		require.Less(b, boundedTime/wholeTime, 0.2)
 		require.Less(b, boundedMemory, 300.0)
 	}
+}
+
+// BenchmarkLastHourOnLargeStream reports the exporter's CPU time for /report?from=1h. The stream has just under two million events,
+// so it is not too large for a replay.
+func BenchmarkLastHourOnLargeStream(b *testing.B) {
+	url, events := storeLargeStream(b, 1.95e6)
+	cmd := proctest.Self(asProgram+"=1", "serve", "--nats.url="+url, "--web.listen-address=127.0.0.1:0", "--storage.path="+b.TempDir())
+	server := proctest.Listening(proctest.Start(b, cmd))
+	server.Applied(events)
+	cpuSeconds := func() float64 {
+		_, metrics := server.Get("/metrics")
+		value := regexp.MustCompile(`(?m)^process_cpu_seconds_total (.*)`).FindStringSubmatch(metrics)[1]
+		seconds, err := strconv.ParseFloat(value, 64)
+		require.NoError(b, err)
+		return seconds
+	}
+	before := cpuSeconds()
+	for i := 0; b.Loop(); i++ {
+		status, body := server.Get(fmt.Sprintf("/report?from=1h%ds", i)) // another address each time, to avoid the cache
+		require.Equal(b, http.StatusOK, status, body)
+	}
+	b.ReportMetric((cpuSeconds()-before)/float64(b.N), "cpu-s")
+	b.ReportMetric(float64(events), "events")
 }

@@ -61,8 +61,8 @@ func TestReportPageNeedsNoFurtherNATSPermissions(t *testing.T) {
 	require.Equal(t, 1, info.State.Consumers, "the report must have deleted its consumer")
 }
 
-// BenchmarkReportPage compares /report with the report command on a million stored events, for periods that the
-// page must replay. It then measures how twenty clients that request different periods affect scrapes, counting and memory.
+// BenchmarkReportPage compares /report with the report command on a million stored events, for periods that a
+// download must replay. It then measures how twenty clients that request different periods affect scrapes, counting and memory.
 func BenchmarkReportPage(b *testing.B) {
 	const events, clients = 1_000_000, 20
 	url, nc := unsyncedBroker(b)
@@ -84,7 +84,7 @@ func BenchmarkReportPage(b *testing.B) {
 	ctx, leave := context.WithCancel(b.Context())
 	defer leave()
 	get := func() int {
-		request, _ := http.NewRequestWithContext(ctx, http.MethodGet, p.URL()+"/report?from="+newPeriod(), http.NoBody)
+		request, _ := http.NewRequestWithContext(ctx, http.MethodGet, p.URL()+"/report?format=csv&from="+newPeriod(), http.NoBody)
 		response, err := http.DefaultClient.Do(request)
 		if err != nil {
 			return 0

@@ -112,7 +112,7 @@ func rangeName(s timetext.TimeRange) string {
 // describe returns a phrase for the step that starts at t, such as "on Monday, 7 December".
 func (s Step) describe(t time.Time) string {
 	switch s {
-	case fiveMinutes, hour:
+	case fiveMinutes, quarterHour, hour:
 		return t.Format("at 15:04 on 2 January")
 	case Day:
 		return t.Format("on Monday, 2 January")

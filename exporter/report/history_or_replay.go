@@ -24,7 +24,7 @@ func (h *History) NeedsReplay(p Period, extent func() (stream.Extent, error)) bo
 		neededSince = p.From
 	case boundaryAt(bothPeriods.From) < h.MissedUntil,
 		!h.isInZone(bothPeriods),
-		!p.toleratesRounding(),
+		!p.toleratesRounding() && !p.approximate,
 		!h.Live && p.endsNow && hasGap(), // a replay gains both the missing days and the newest events
 		endsBefore(p.To.Add(-lagTolerance(p.TimeRange))):
 		neededSince = bothPeriods.From
@@ -61,6 +61,13 @@ func (h *History) isInZone(s timetext.TimeRange) bool {
 	return !slices.ContainsFunc(h.Files, func(f history.File) bool {
 		return f.Overlaps(streamRange(s)) && !f.InZone(s.From.Location())
 	})
+}
+
+// Approximate returns a period that the history rounds, with a warning, instead of leaving it to a replay of the stream. It returns p
+// itself if p needs no replay, or is too short to be rounded.
+func (p Period) Approximate() Period {
+	p.approximate = !p.toleratesRounding() && p.Length() >= history.Resolution
+	return p
 }
 
 // toleratesRounding reports whether the period can be rounded to the resolution of the history without a noticeable loss.

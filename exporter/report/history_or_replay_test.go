@@ -55,3 +55,12 @@ func TestCheckpointWithAMissingDayYieldsToTheStreamUpToNow(t *testing.T) {
 		assert.Equal(t, replays, h.NeedsReplay(p, extent), "without %d December", day)
 	}
 }
+
+func TestApproximatePeriodIsReplayedOnlyIfItIsTooShortToRound(t *testing.T) {
+	extent := func() (stream.Extent, error) { return stream.Extent{From: inDecember(6), Messages: 1}, nil }
+	for from, replays := range map[string]bool{"1h": false, "09:10": false, "15m": false, "14m": true} {
+		p := periodOf(t, from, "", inDecember(11.5).Add(time.Minute))
+		assert.True(t, decemberHistory().NeedsReplay(p, extent), from)
+		assert.Equal(t, replays, decemberHistory().NeedsReplay(p.Approximate(), extent), from)
+	}
+}

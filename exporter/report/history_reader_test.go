@@ -94,7 +94,7 @@ func TestHistoryReadsTheDaysThatCanAffectThePeriod(t *testing.T) {
 		h.Settings = c.settings
 		r := makeCharted(t, h, Options{Period: periodOf(t, "2026-12-08 12:00", "2026-12-08 14:00", pageNow)})
 		assert.Equal(t, c.want, read)
-		assert.Equal(t, hour, r.chartStep, "the history has no steps of five minutes")
+		assert.Equal(t, quarterHour, r.chartStep, "the history has no steps of five minutes")
 	}
 }
 

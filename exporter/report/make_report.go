@@ -132,7 +132,7 @@ func (p *plan) build(offer Offer) {
 	o.Period = o.Period.suitedTo(offer)
 	b.rounded = !o.Period.From.Equal(p.options.Period.From) || !o.Period.To.Equal(p.options.Period.To)
 	if offer.Resolution != 0 && o.ChartStep == fiveMinutes {
-		o.ChartStep = hour
+		o.ChartStep = quarterHour
 	}
 	p.shown = b.catalog
 	p.periodUsers = nil

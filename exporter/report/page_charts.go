@@ -168,7 +168,7 @@ type dateLayouts struct{ axis, tooltip string }
 
 func (r *Report) stepLayouts() dateLayouts {
 	switch r.chartStep {
-	case fiveMinutes, hour:
+	case fiveMinutes, quarterHour, hour:
 		return dateLayouts{"15:04", "Mon 2 Jan 2006, 15:04"}
 	case Week:
 		return dateLayouts{"2 Jan", "Week of 2 Jan 2006"}

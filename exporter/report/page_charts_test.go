@@ -48,7 +48,7 @@ func TestChartStepFollowsTheLengthOfThePeriod(t *testing.T) {
 
 func TestChartTakesTheShortestStepThatGivesAtMostAThousandSpans(t *testing.T) {
 	for days, want := range map[float64]Step{
-		3: fiveMinutes, 4: hour, 41: hour, 42: Day, 1000: Day, 1001: Week, 7001: Month, 31_000: quarter, 92_000: year,
+		3: fiveMinutes, 4: quarterHour, 11: hour, 41: hour, 42: Day, 1000: Day, 1001: Week, 7001: Month, 31_000: quarter, 92_000: year,
 	} {
 		_, step := Period{TimeRange: decemberRange(0, days)}.chartSpans(fiveMinutes)
 		assert.Equal(t, want, step, days)

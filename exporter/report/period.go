@@ -17,6 +17,7 @@ type Period struct {
 
 	endsNow, startMoves bool          // the period ends at the current time, and its start depends on that time
 	afterPrevious       bool          // the previous period ends where this period starts, even if it has other weekdays
+	approximate         bool          // see Approximate
 	resolution          time.Duration // the ends of the previous period are rounded to this time; see roundedTo
 }
 
@@ -49,13 +50,14 @@ const (
 // Additional steps for the charts of very short and very long periods.
 const (
 	fiveMinutes Step = "five-minute interval"
+	quarterHour Step = "quarter of an hour"
 	hour        Step = "hour"
 	quarter     Step = "quarter"
 	year        Step = "year"
 )
 
 // clockSteps holds the lengths of the steps that are shorter than a day.
-var clockSteps = map[Step]time.Duration{fiveMinutes: 5 * time.Minute, hour: time.Hour}
+var clockSteps = map[Step]time.Duration{fiveMinutes: 5 * time.Minute, quarterHour: 15 * time.Minute, hour: time.Hour}
 
 // IsStep reports whether name is "day", "week" or "month" rather than a label such as "bot".
 func IsStep(name string) bool {
@@ -165,7 +167,7 @@ func splitsInto(s timetext.TimeRange, limit int, by Step) bool {
 // step if there would be more than maxChartSpans. A chart starts in 1970 at the earliest.
 func (p Period) chartSpans(by Step) ([]timetext.TimeRange, Step) {
 	p.TimeRange = p.Since(epoch)
-	steps := []Step{fiveMinutes, hour, Day, Week, Month, quarter, year}
+	steps := []Step{fiveMinutes, quarterHour, hour, Day, Week, Month, quarter, year}
 	for i := slices.Index(steps, by); by != year && !splitsInto(p.TimeRange, maxChartSpans, by); i++ {
 		by = steps[i+1]
 	}
@@ -181,7 +183,7 @@ func daysBetween(from, to time.Time) int {
 // startOf returns the start of the day, week or other step that contains t.
 func startOf(t time.Time, step Step) time.Time {
 	switch step {
-	case fiveMinutes, hour:
+	case fiveMinutes, quarterHour, hour:
 		// Time.Truncate would be wrong in time zones whose offset is not a whole number of hours.
 		intoHour := time.Duration(60*t.Minute()+t.Second())*time.Second + time.Duration(t.Nanosecond())
 		return t.Add(-intoHour % clockSteps[step])
@@ -201,7 +203,7 @@ func startOf(t time.Time, step Step) time.Time {
 // startOfNext returns the start of the day, week or other step that follows t.
 func startOfNext(t time.Time, step Step) time.Time {
 	switch first := startOf(t, step); step {
-	case fiveMinutes, hour:
+	case fiveMinutes, quarterHour, hour:
 		return first.Add(clockSteps[step])
 	case quarter:
 		return startOfDate(first, 3, 0)

@@ -62,7 +62,7 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	q, err := parseReportRequest(r)
 	var key reportKey
 	if err == nil {
-		key, err = newReportKey(q.selection, time.Now().In(h.cfg.Zone))
+		key, err = newReportKey(q.selection, q.format, time.Now().In(h.cfg.Zone))
 	}
 	if err != nil {
 		h.writeMessage(w, q, &ReportError{http.StatusBadRequest, "Invalid request", flagsToParameters.Replace(err.Error())})

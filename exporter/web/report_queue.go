@@ -80,14 +80,17 @@ type reportKey struct {
 	// period is zero if it moves with the clock, as the last 24 hours do. Otherwise, no two requests for
 	// such a period would share a report.
 	period report.Period
+	// approximate is set for a page whose exact period would need a replay of the stream. Downloads never share such a report.
+	approximate bool
 }
 
-func newReportKey(s selection, now time.Time) (reportKey, error) {
+func newReportKey(s selection, format string, now time.Time) (reportKey, error) {
 	key := reportKey{selection: s, today: now.Format(time.DateOnly)}
 	period, err := report.ParsePeriod(s.from, s.to, now, now.Location())
 	if next, _ := report.ParsePeriod(s.from, s.to, now.Add(time.Second), now.Location()); next == period {
 		key.period = period
 	}
+	key.approximate = format == "html" && period.Approximate() != period
 	return key, err
 }
 

@@ -13,11 +13,11 @@ import (
 
 func TestCacheTimeDependsOnTheCostOfAReport(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		key, err := newReportKey(selection{from: "1999-11", to: "1999-11"}, time.Now().UTC())
+		key, err := newReportKey(selection{from: "1999-11", to: "1999-11"}, "html", time.Now().UTC())
 		require.NoError(t, err)
 		assert.Equal(t, 5*time.Second, new(reportResult).cacheTime(time.Second))
 		assert.Equal(t, 5*time.Second, (&reportResult{err: errReportFailed}).cacheTime(time.Minute))
-		tomorrow, err := newReportKey(key.selection, time.Now().UTC().AddDate(0, 0, 1))
+		tomorrow, err := newReportKey(key.selection, "html", time.Now().UTC().AddDate(0, 0, 1))
 		require.NoError(t, err)
 		assert.NotEqual(t, key, tomorrow)
 	})

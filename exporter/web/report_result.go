@@ -76,6 +76,9 @@ func (r *Reporter) make(ctx context.Context, s selection, j *reportJob) (*report
 	if err != nil { // The request was valid, so the period has become empty, as "today" is at midnight.
 		return nil, fmt.Errorf("%w: %w", ErrNoReportData, err)
 	}
+	if j.key.approximate {
+		period = period.Approximate()
+	}
 	o := report.Options{Period: period, Windows: r.cfg.Windows, Bot: s.bot, Channel: s.channel}
 	return r.cfg.Make(ctx, o.Charted(), func(done, all uint64) {
 		j.read.Store(done)

@@ -87,3 +87,19 @@ func TestReportParametersAndFileNamesAreLimited(t *testing.T) {
 	day := report.PeriodOf(time.Unix(0, 0), time.Unix(0, 0), time.UTC)
 	assert.Equal(t, "bot-report_1970-01-01_1970-01-01_"+strings.Repeat("é", 40), reportFileName(day, "/", strings.Repeat("é", 41)))
 }
+
+func TestOnlyThePageMayRoundItsPeriod(t *testing.T) {
+	inReportBubble(t, func(t *testing.T, s *reportServer) {
+		var periods []report.Period
+		s.reporter.cfg.Make = func(ctx context.Context, o report.Options, _ func(_, _ uint64)) (*report.Report, error) {
+			periods = append(periods, o.Period)
+			return s.make(ctx, o)
+		}
+		for _, format := range []string{"html", "csv", "json"} {
+			require.Equal(t, http.StatusOK, s.get("from=09:10&to=10:10&format="+format).Code)
+		}
+		exact, err := report.ParsePeriod("09:10", "10:10", time.Now(), time.UTC)
+		require.NoError(t, err)
+		assert.Equal(t, []report.Period{exact.Approximate(), exact}, periods)
+	})
+}
