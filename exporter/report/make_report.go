@@ -29,7 +29,9 @@ type Report struct {
 	// Warnings lists the reasons why values can be incomplete or wrong, as plain text. Every format shows all of them.
 	Warnings []string
 
-	Why WhyCommand // set by the caller of Make, if the page should suggest commands
+	// The caller of Make sets these fields if the page should suggest commands.
+	Why   WhyCommand
+	Chats ChatsCommand
 
 	catalog       []*collectors.Module // the modules, with only the KPIs and breakdowns that the report shows
 	selected      Period               // the period before it was rounded or shortened

@@ -32,6 +32,7 @@ type section struct {
 	Stacked     bool // the chart is below the figures rather than next to them
 	Heatmap     *heatmap
 	Tables      []tableView
+	Export      *chatsExport
 	Omissions   []string // see omissionNotes
 	Definitions []definition
 }
@@ -90,7 +91,7 @@ func (b *pageBuilder) sections() (list []section) {
 }
 
 func (b *pageBuilder) section(module string, kpis [][]Row) section {
-	s := section{ID: anchor(module), Title: module, Compared: b.compared, Omissions: omissionNotes(kpis)}
+	s := section{ID: anchor(module), Title: module, Compared: b.compared, Export: b.chatsExport(kpis), Omissions: omissionNotes(kpis)}
 	for _, rows := range kpis {
 		first := &rows[0]
 		if first.description != "" && !first.unknown() {

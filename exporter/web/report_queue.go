@@ -33,7 +33,8 @@ type ReportConfig struct {
 	Zone    *time.Location
 	Windows []time.Duration // rolling windows for unique users
 	Log     *slog.Logger
-	Why     report.WhyCommand // may be nil
+	Why     report.WhyCommand   // may be nil
+	Chats   report.ChatsCommand // may be nil
 }
 
 // Reporter calculates the reports for /report, one at a time. Identical requests share a calculation,

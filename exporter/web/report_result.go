@@ -63,6 +63,7 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 	}
 	if err == nil {
 		made.Why = r.cfg.Why
+		made.Chats = r.cfg.Chats
 		result, err = renderReport(made, s.controls(e, r.cfg.Zone))
 	}
 	if err != nil {

@@ -6,11 +6,14 @@ import (
 	"io"
 	"os"
 	"runtime/debug"
+	"slices"
+	"strings"
 
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -29,7 +32,13 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		Segment:      true,
 		Envars:       []string{"events", "from", "to", "bot", "channel", "format", "output"},
 	})
+	feedbackFlag := cmd.Flag("feedback", "Include only closed chats with this mix of thumbs up and thumbs down: "+
+		strings.Join(feedbackTypes, ", ")+". Separate several types with commas or repeat the flag.").PlaceHolder("TYPE").NoEnvar().Strings()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+		feedback, err := parseFeedback(*feedbackFlag)
+		if err != nil {
+			return 2, err
+		}
 		in, err := flags.newInput(std, "bot-exporter chats")
 		if err != nil {
 			return 2, err
@@ -63,11 +72,15 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 			if format == "json" {
 				write = rows.WriteJSON
 			}
-			written, err = write(w, chats.Table{Span: span, Zone: in.cfg.KPIs.Session.Location, Excel: format == "excel"})
+			written, err = write(w, chats.Table{Span: span, Feedback: feedback, Zone: in.cfg.KPIs.Session.Location, Excel: format == "excel"})
 			return err
 		})
 		if err == nil && written.Rows == 0 {
-			fmt.Fprintf(std.Err, "No chats started in the selected period. The available events are %s.\n", read.stored)
+			wanted := "chats"
+			if feedback != nil {
+				wanted = "closed chats with this feedback"
+			}
+			fmt.Fprintf(std.Err, "No %s started in the selected period. The available events are %s.\n", wanted, read.stored)
 		}
 		if err == nil && written.NotStarted > 0 {
 			fmt.Fprintf(std.Err, "Rows without an initiator, which the KPIs do not count as chats because the user never took part: %d of %d\n",
@@ -78,4 +91,22 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		return 0, err
 	}
+}
+
+var feedbackTypes = collectors.ChatsFeedback.Label("mix").Values
+
+// parseFeedback parses the values of --feedback. It also accepts the names that a report shows, such as "only positive".
+func parseFeedback(values []string) (types []string, err error) {
+	if len(values) == 0 {
+		return nil, nil
+	}
+	underscores := strings.NewReplacer(" ", "_", "-", "_")
+	for _, value := range cli.SplitList(values) {
+		name := underscores.Replace(strings.ToLower(value))
+		if !slices.Contains(feedbackTypes, name) {
+			return nil, fmt.Errorf("invalid --feedback=%q: expected one or more of these types: %s", value, strings.Join(feedbackTypes, ", "))
+		}
+		types = append(types, name)
+	}
+	return types, nil
 }

@@ -113,7 +113,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 			if err != nil {
 				return err
 			}
-			r.Why = flags.suggestWhy(&in)
+			flags.suggestCommands(r, &in)
 			if format == "csv" || format == "json" {
 				printReportNotes(std.Err, r, events)
 			}

@@ -17,29 +17,43 @@ func SuggestWhy(flags []string) report.WhyCommand {
 		if _, err := why.Lookup(kpi); err != nil {
 			return ""
 		}
-		if !isSafeToPaste(of.Bot) || !isSafeToPaste(of.Channel) {
-			return ""
-		}
-		var scope []string
-		if of.Channel != "" {
-			scope = append(scope, "--channel="+cli.ShellQuote(of.Channel))
-		}
-		if !span.From.IsZero() {
-			scope = append(scope, timeFlag("from", span.From))
-		}
-		scope = append(scope, timeFlag("to", span.To))
-		next := followUp{program: "bot-exporter", flags: slices.Concat(scope, flags)}
-		return next.command(of.Bot, "why", kpi)
+		return scopedCommand(flags, of, span, "why", kpi)
 	}
 }
 
-// suggestWhy is like SuggestWhy for a report of the input. It returns nil for standard input, which cannot be read again.
-func (f *inputFlags) suggestWhy(in *eventInput) report.WhyCommand {
+// SuggestChats is like SuggestWhy for the command that exports the chats with mostly negative feedback.
+func SuggestChats(flags []string) report.ChatsCommand {
+	return func(of report.Pair, span timetext.TimeRange) string {
+		return scopedCommand(flags, of, span, "chats", "--feedback=only_negative,more_negative", "--output=chats-by-feedback.csv")
+	}
+}
+
+// scopedCommand returns a command line for a bot, a channel and a time range, or "" if a name is not safe to paste.
+func scopedCommand(flags []string, of report.Pair, span timetext.TimeRange, args ...string) string {
+	if !isSafeToPaste(of.Bot) || !isSafeToPaste(of.Channel) {
+		return ""
+	}
+	var scope []string
+	if of.Channel != "" {
+		scope = append(scope, "--channel="+cli.ShellQuote(of.Channel))
+	}
+	if !span.From.IsZero() {
+		scope = append(scope, timeFlag("from", span.From))
+	}
+	scope = append(scope, timeFlag("to", span.To))
+	next := followUp{program: "bot-exporter", flags: slices.Concat(scope, flags)}
+	return next.command(of.Bot, args...)
+}
+
+// suggestCommands adds the suggested commands to a report of the input. Standard input gets none, because it cannot be read again.
+func (f *inputFlags) suggestCommands(r *report.Report, in *eventInput) {
 	if file, _ := f.File(); file == "-" { // newInput has reported the error
-		return nil
+		return
 	}
 	isScope := func(flag string) bool {
 		return strings.HasPrefix(flag, "--to=") || strings.HasPrefix(flag, "--channel=")
 	}
-	return SuggestWhy(slices.DeleteFunc(f.newFollowUp(in, readResult{}).flags, isScope))
+	flags := slices.DeleteFunc(f.newFollowUp(in, readResult{}).flags, isScope)
+	r.Why = SuggestWhy(flags)
+	r.Chats = SuggestChats(flags)
 }

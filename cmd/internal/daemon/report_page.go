@@ -58,7 +58,9 @@ func (d *daemon) newReporter(engine *exporter.Engine, store exporter.Store) (*we
 func (d *daemon) reportConfig(engine *exporter.Engine, store exporter.Store) (web.ReportConfig, *historyFill) {
 	session := engine.ConfiguredSettings().KPIs.Session
 	c := web.ReportConfig{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger}
-	c.Why = analysis.SuggestWhy(slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags, cli.LegacySettingFlags(d.storagePath)))
+	flags := slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags, cli.LegacySettingFlags(d.storagePath))
+	c.Why = analysis.SuggestWhy(flags)
+	c.Chats = analysis.SuggestChats(flags)
 	if source := d.report.prometheusSource(d.log.WarnConfig); source != nil {
 		c.Make = prometheusReports{source}.make
 		return c, nil

@@ -4,6 +4,7 @@ import (
 	"encoding/csv"
 	"errors"
 	"io"
+	"slices"
 	"time"
 
 	"golang.org/x/text/encoding/unicode"
@@ -13,11 +14,25 @@ import (
 
 // Table selects the rows and the format of the exported table.
 type Table struct {
-	Span timetext.TimeRange // only chats that started within this range are written
-	Zone *time.Location     // time zone of the start times
+	Span     timetext.TimeRange // only chats that started within this range are written
+	Feedback []string           // if not empty, only chats with one of these values in the column "feedback" are written
+	Zone     *time.Location     // time zone of the start times
 	// Excel selects tab-separated UTF-16 instead of RFC 4180 CSV in UTF-8. Excel reads that format the
 	// same way everywhere, whereas its CSV delimiter and decimal separator depend on the reader's locale.
 	Excel bool
+}
+
+// selects reports whether the table has a row for the chat.
+func (t Table) selects(c *Record) bool {
+	start := time.Unix(0, c.Start)
+	endsEarlier := !t.Span.To.IsZero() && !start.Before(t.Span.To)
+	if start.Before(t.Span.From) || endsEarlier {
+		return false
+	}
+	if len(t.Feedback) == 0 {
+		return true
+	}
+	return c.Ended && c.End.Started && slices.Contains(t.Feedback, c.End.Mix.String())
 }
 
 // Written counts the rows of an exported table.
@@ -26,13 +41,11 @@ type Written struct {
 	NotStarted int // rows of conversations in which the user has done nothing; the KPIs do not count them as chats
 }
 
-// eachInSpan calls write with the cells of each chat that started within the table's span, and counts these chats.
-func (r *Rows) eachInSpan(table Table, write func(cells []any) error) (written Written, err error) {
+// eachSelected calls write with the cells of each chat that the table selects, and counts these chats.
+func (r *Rows) eachSelected(table Table, write func(cells []any) error) (written Written, err error) {
 	numeric := r.numericColumns()
 	for _, c := range r.chats {
-		start := time.Unix(0, c.Start)
-		endsEarlier := !table.Span.To.IsZero() && !start.Before(table.Span.To)
-		if start.Before(table.Span.From) || endsEarlier {
+		if !table.selects(c) {
 			continue
 		}
 		written.Rows++
@@ -60,7 +73,7 @@ func (r *Rows) Write(w io.Writer, table Table) (written Written, err error) {
 	if err := out.Write(line); err != nil {
 		return written, err
 	}
-	written, err = r.eachInSpan(table, func(cells []any) error {
+	written, err = r.eachSelected(table, func(cells []any) error {
 		for i, cell := range cells {
 			line[i] = format(cell)
 		}

@@ -20,7 +20,7 @@ func (r *Rows) WriteJSON(w io.Writer, table Table) (Written, error) {
 	}
 	var line []byte
 	separator := "[\n"
-	written, err := r.eachInSpan(table, func(cells []any) error {
+	written, err := r.eachSelected(table, func(cells []any) error {
 		line = append(line[:0], separator+"{"...)
 		separator = ",\n"
 		for i, cell := range cells {
