@@ -71,6 +71,7 @@ func (r *Report) page(controls *controlsView) pageData {
 	p.Subtitle = strings.TrimSpace(r.comparisonNote() + " " + r.unequalPeriodsNote())
 	p.Overview = b.overview()
 	p.Sections = b.sections()
+	p.dropDuplicateCharts()
 	p.Notes = b.notes()
 	return p
 }

@@ -33,9 +33,10 @@ func TestFiguresThatSeemToContradictOthersAreExplained(t *testing.T) {
 			remarks[name], untested[name] = f.Note, f.Change.Untested
 		}
 	}
-	for _, name := range []string{"All reviewable requests", "No feedback", "Returning users", "Distinct users (seen before)", "Thumbs up"} {
+	for _, name := range []string{"All reviewable requests", "No feedback", "Returning users", "Distinct users (seen before)"} {
 		assert.NotEmpty(t, remarks[name], name)
 	}
+	assert.NotContains(t, remarks, "Thumbs up", "this total would seem to contradict the positive feedback")
 	for name, want := range map[string]bool{"Returning rate": true, "Containment rate": false, "Chats": false} {
 		assert.Equal(t, want, untested[name], "%s is marked with an unknown significance", name)
 	}
@@ -54,5 +55,12 @@ func TestPageShowsTheUsualNamesOfAnalyticsKPIs(t *testing.T) {
 		"destination", "views", "thumbs up", "thumbs down",
 	} {
 		assert.True(t, strings.Contains(visible, name), "the page must show %q", name)
+	}
+}
+
+func TestFirstTimeUsersAreShownOnlyIfNewUsersCoverAnotherTime(t *testing.T) {
+	for from, want := range map[string]bool{"2026-03-30": false, "2026-03-30 12:00": true} {
+		r := chartedReport(t, simulatedHistory(t), from, "2026-04-02")
+		assert.Equal(t, want, strings.Contains(render(t, r.HTML), `id="kpi-first-time-users"`), from)
 	}
 }

@@ -81,6 +81,7 @@ func kpiAnchor(name string) string { return "kpi-" + anchor(name) }
 func (b *pageBuilder) sections() (list []section) {
 	for _, m := range b.catalog {
 		kpis := kpisOfModule(b.kpis, m.Title)
+		kpis = slices.DeleteFunc(kpis, func(rows []Row) bool { return b.isDuplicateKPI(&rows[0]) })
 		hasTable := slices.ContainsFunc(b.Tables, func(t Table) bool { return t.Module == m.Title })
 		hasContent := len(kpis) > 0 || hasTable
 		if hasContent && !b.isEmptyModule(m.Title) {
@@ -109,7 +110,7 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 	}
 	for i := range b.Tables {
 		t := b.Tables[i] // a copy, because its note changes
-		if t.Module != module || len(t.Rows) == 0 {
+		if t.Module != module || len(t.Rows) == 0 || isDuplicateTable(&t) {
 			continue
 		}
 		// The note of a table that may be truncated must stay visible, unless the table gets its own notes about its ranking.

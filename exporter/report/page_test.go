@@ -105,7 +105,7 @@ func TestPageShowsEachBreakdownOnce(t *testing.T) {
 		}
 	}
 	for module, want := range map[string][]string{
-		"Users":                {"Unique users by device", "Unique users by browser", "Devices and browsers"},
+		"Users":                {"Unique users by device", "Unique users by browser"},
 		"Topics":               {"Topic outcomes"},
 		"Feedback":             {"Chats by feedback"},
 		"Traffic":              nil,
@@ -245,7 +245,7 @@ func TestSectionChartsItsMainKPI(t *testing.T) {
 	}
 	for module, want := range map[string]string{
 		"Messages": "Messages", "Agents and workflows": "Run success rate",
-		"Feedback": "Positive feedback rate", "User satisfaction": "CSAT score", "Tools": "Tool error rate",
+		"Feedback": "Positive feedback rate", "User satisfaction": "", "Tools": "Tool error rate",
 	} {
 		assert.Equal(t, want, charts[module], module)
 	}
