@@ -35,7 +35,8 @@ type link struct {
 // controlsView is the input of the template "controls".
 type controlsView struct {
 	Presets, Downloads  []link
-	FieldType, From, To string // the type and the values of the two date fields
+	FieldType, From, To string            // the type and the values of the two date fields
+	Hidden              map[string]string // the hidden fields; see URLOfForm
 	Menus               []menu
 	ReloadURL           string // the address of the selection if the page reloads itself, and "" otherwise
 	request             Controls
@@ -60,6 +61,7 @@ func (c Controls) view(selected timetext.TimeRange) *controlsView {
 		v.FieldType = "date"
 		v.From = selected.From.Format(time.DateOnly)
 		v.To = startOfDate(selected.To, 0, -1).Format(time.DateOnly)
+		v.Hidden = map[string]string{"shown": v.From + "/" + v.To, "original_from": c.From, "original_to": c.To}
 	}
 	for _, preset := range presets {
 		c.From = preset.from
@@ -69,6 +71,20 @@ func (c Controls) view(selected timetext.TimeRange) *controlsView {
 		v.Presets = append(v.Presets, link{Text: preset.name, URL: c.url(""), Current: current})
 	}
 	return v
+}
+
+// URLOfForm returns the address to which a submitted form leads, or "" if the query does not come from a form with date fields. Those
+// fields cannot hold a relative period, so the address has the original period unless the user has edited the dates.
+func URLOfForm(query url.Values) string {
+	if !query.Has("shown") {
+		return ""
+	}
+	c := Controls{From: query.Get("from"), To: query.Get("to"), Bot: query.Get("bot"), Channel: query.Get("channel")}
+	if query.Get("shown") == c.From+"/"+c.To {
+		c.From = query.Get("original_from")
+		c.To = query.Get("original_to")
+	}
+	return c.url(query.Get("format"))
 }
 
 // withChoice adds the selected value to the choices of a menu, so that the form keeps a filter that matches no data.

@@ -60,6 +60,11 @@ func (h reportHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	w.Header().Set("Content-Security-Policy", report.ContentSecurityPolicy)
 	w.Header().Set("Cache-Control", "no-store")
 	q, err := parseReportRequest(r)
+	if target := report.URLOfForm(r.URL.Query()); err == nil && target != "" {
+		w.Header().Set("Location", target) // http.Redirect would make the path absolute, which fails behind a proxy with a path prefix.
+		w.WriteHeader(http.StatusSeeOther)
+		return
+	}
 	var key reportKey
 	if err == nil {
 		key, err = newReportKey(q.selection, q.format, time.Now().In(h.cfg.Zone))

@@ -64,7 +64,7 @@ func (r *Reporter) calculate(ctx context.Context, j *reportJob, e Engine) (resul
 	if err == nil {
 		made.Why = r.cfg.Why
 		made.Chats = r.cfg.Chats
-		result, err = renderReport(made, s.controls(e, r.cfg.Zone))
+		result, err = renderReport(made, j.key.controls(e, r.cfg.Zone))
 	}
 	if err != nil {
 		return reportResult{err: r.explain(ctx, err)}
