@@ -27,6 +27,7 @@ type chart struct {
 	ID                 string // empty unless links can lead to the chart
 	Title, Description string
 	Bars               bool
+	Linked             bool // some steps have a URL
 	Steps              []chartPoint
 	Segments           []segment
 	Values, Dates      []mark // the labels of the two axes
@@ -41,6 +42,7 @@ type chartPoint struct {
 	X, Y, Height      float64
 	Known, Incomplete bool
 	Tooltip           string
+	URL               string // the report on the step; may be empty
 }
 
 type segment struct{ From, To chartPoint }
@@ -127,6 +129,28 @@ func (r *Report) chart(row *Row) *chart {
 		}
 	}
 	c.Releases = r.releaseMarks(x)
+	return c
+}
+
+// chart is like [Report.chart]. On a served page, each step links to the report on its days, unless that is the same report.
+func (b *pageBuilder) chart(row *Row) *chart {
+	c := b.Report.chart(row)
+	if c == nil || b.controls == nil {
+		return c
+	}
+	request := b.controls.request
+	if len(row.Group) > 0 { // A served page is not grouped, so the row is from the summary of a bot.
+		request.Bot = row.Group[0]
+	}
+	for i, span := range b.ChartSpans {
+		request.From = span.From.Format(time.DateOnly)
+		request.To = span.To.Add(-time.Nanosecond).Format(time.DateOnly)
+		isThisReport := request.From == b.controls.From && request.To == b.controls.To
+		if c.Steps[i].Known && !isThisReport {
+			c.Steps[i].URL = request.url("")
+			c.Linked = true
+		}
+	}
 	return c
 }
 

@@ -39,6 +39,53 @@ for (const menu of document.querySelectorAll(".controls select")) {
   });
 }
 
+// Makes each chart a single tab stop. The arrow keys move between its steps, and its heading shows the value of the focused step.
+for (const chart of document.querySelectorAll(".chart")) {
+  const steps = [...chart.querySelectorAll("svg a")];
+  const setTabStop = (stop) => steps.forEach((step) => (step.tabIndex = step === stop ? 0 : -1));
+  setTabStop(steps[0]);
+  steps.forEach((step, i) => {
+    step.addEventListener("focus", () => {
+      setTabStop(step);
+      chart.querySelector("h3").dataset.step = step.getAttribute("aria-label");
+    });
+    step.addEventListener("keydown", (event) => {
+      const next = { ArrowLeft: steps[i - 1], ArrowRight: steps[i + 1] }[event.key];
+      next?.focus();
+    });
+  });
+}
+
+// Adds a filter to each long table. A row matches if its text columns contain all the words, even if the row was folded away.
+const minFilterRows = 8;
+for (const table of document.querySelectorAll("table.sortable")) {
+  const rows = [...table.tBodies[0].rows];
+  if (rows.length < minFilterRows) {
+    continue;
+  }
+  const input = document.createElement("input");
+  input.type = "search";
+  input.placeholder = "Filter rows";
+  input.setAttribute("aria-label", "Filter " + table.getAttribute("aria-label"));
+  const count = document.createElement("small");
+  count.setAttribute("role", "status");
+  const filter = document.createElement("p");
+  filter.className = "filter";
+  filter.append(input, count);
+  table.parentElement.before(filter);
+  input.addEventListener("input", () => {
+    const query = input.value.trim();
+    const words = query.toLowerCase().split(/\s+/);
+    for (const row of rows) {
+      const texts = [...row.querySelectorAll(".text")].map((cell) => cell.textContent.toLowerCase());
+      row.hidden = !words.every((word) => texts.some((text) => text.includes(word)));
+    }
+    const matches = rows.filter((row) => !row.hidden);
+    count.textContent = query ? `${matches.length} of ${rows.length} rows match "${query}"` : "";
+    filter.parentElement.classList.toggle("filtered", query !== "");
+  });
+}
+
 // Turns the column headers of the sortable tables into buttons.
 for (const table of document.querySelectorAll("table.sortable")) {
   const headers = [...table.tHead.rows[0].cells];
