@@ -16,14 +16,15 @@ type BadlyRated struct {
 // the history share it, so that they give the same values.
 type books struct {
 	q          *Query
-	ledgers    []*ledger // for the query, its Summary, its Tables and its Events
+	ledgers    []*ledger // for the query, its Summary, its Tables, its Events and its Channels
 	users      *userCounter
 	badlyRated []BadlyRated // for each span of the summary that is not for charts; nil unless it is requested
 }
 
 func newBooks(families []metric.Family, q *Query, clock func() int64) *books {
 	b := &books{q: q, users: newUserCounter()}
-	for _, query := range []*Query{q, q.Summary, cmp.Or(q.Tables, &Query{}), cmp.Or(q.Events, &Query{})} {
+	for _, query := range []*Query{q, q.Summary, q.Tables, q.Events, q.Channels} {
+		query = cmp.Or(query, &Query{})
 		l := newLedger(families, query)
 		l.clock = clock
 		b.ledgers = append(b.ledgers, l)
@@ -67,8 +68,9 @@ func (b *books) evaluate(result *Result) error {
 	result.Summary = result.ofSameInput()
 	result.Tables = result.ofSameInput()
 	result.Events = result.ofSameInput()
+	result.Channels = result.ofSameInput()
 	result.Summary.BadlyRated = b.badlyRated
-	for i, to := range []*Result{result, result.Summary, result.Tables, result.Events} {
+	for i, to := range []*Result{result, result.Summary, result.Tables, result.Events, result.Channels} {
 		b.ledgers[i].evaluateAll(to)
 		b.users.evaluate(b.ledgers[i].q, to)
 	}

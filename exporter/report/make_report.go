@@ -37,6 +37,7 @@ type Report struct {
 	selected      Period               // the period before it was rounded or shortened
 	partition     partition.Partition
 	chartStep     Step
+	channels      *Table // see channelTable
 	result        *Result
 	truncated     bool                 // the period was shortened because the data ends early
 	gaps          []timetext.TimeRange // gaps in the data that left some rows without a previous value
@@ -97,6 +98,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	}
 	b.Bots, b.Channels = botsAndChannels(b.result.Pairs)
 	b.Releases = b.releases()
+	b.channels = p.channelTable()
 	b.Warnings = b.collectWarnings()
 	return b.Report, nil
 }
@@ -104,6 +106,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 // plan holds the queries of a report.
 type plan struct {
 	options              Options
+	perChannel           builder
 	main, perBot, tables builder
 
 	columns     []*collectors.Module // the KPIs that only breakdowns have
@@ -154,6 +157,7 @@ func (p *plan) build(offer Offer) {
 	b.query.Tables = &p.tables.query
 	b.query.Summary = &p.perBot.query
 	b.query.Events = eventsQuery(b.query.Period)
+	b.query.Channels = p.channelQuery(o)
 	b.query.adapt = p.build
 }
 

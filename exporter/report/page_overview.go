@@ -81,6 +81,9 @@ func (b *pageBuilder) card(rows []Row) card {
 
 // summaryTable returns the view of a table of the summary. On a served page, the name of a bot links to its own page.
 func (b *pageBuilder) summaryTable(t *Table) tableView {
+	if t.ofBots && b.channels != nil { // The row of the only bot would repeat the cards.
+		return b.channelView()
+	}
 	v := b.table(*t, 0)
 	if t.ofBots && b.controls != nil {
 		for i := range v.Rows {

@@ -114,6 +114,12 @@ func (p *Prometheus) details(ctx context.Context, plan mergePlan, q *Query, resu
 	if err := p.queryAll(ctx, plan, q.Tables, result.Tables); err != nil {
 		return err
 	}
+	if q.Channels != nil {
+		result.Channels = result.ofSameInput()
+		if err := p.queryAll(ctx, plan, q.Channels, result.Channels); err != nil {
+			return err
+		}
+	}
 	if err := p.releases(ctx, p.writer(plan, nil), q, result); err != nil {
 		return err
 	}

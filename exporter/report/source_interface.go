@@ -30,6 +30,7 @@ type Query struct {
 	Summary    *Query           // a second query, for the summary page; Read answers it in Result.Summary
 	Tables     *Query           // a third query, for the report's tables, or nil; Read answers it in Result.Tables
 	Events     *Query           // a fourth query, for the warnings, or nil; Read answers it in Result.Events
+	Channels   *Query           // a query for the table of channels, or nil; Read answers it in Result.Channels
 	Releases   collectors.Count // counts releases; if it is not empty, the source should set Result.Releases
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
 
@@ -92,6 +93,7 @@ type Result struct {
 	Summary        *Result              // result for Query.Summary
 	Tables         *Result              // result for Query.Tables
 	Events         *Result              // result for Query.Events
+	Channels       *Result              // result for Query.Channels
 	Releases       []Release            // releases in the period
 	RulesEvaluated bool                 // alerting rules were evaluated during the period
 	Alerts         []Alert              // alerts that fired during the period, longest first
