@@ -125,12 +125,29 @@ func (b *pageBuilder) section(module string, kpis [][]Row) section {
 			t.Note = strings.Join(t.rankingNotes(len(t.Rows)), " ")
 		}
 		t.Note = strings.TrimSpace(t.Remark + " " + t.Note)
-		s.Tables = append(s.Tables, b.table(t, len(t.Columns)))
+		view := b.table(t, len(t.Columns))
+		if module == "Topics" { // A phone shows only the first columns, and CSV and JSON must keep the declared order.
+			view.startWith("Containment rate")
+		}
+		s.Tables = append(s.Tables, view)
 	}
 	// Below a short list of figures, the chart leaves room for a wide table next to it.
 	s.Stacked = len(s.Tables) > 0 && s.Tables[0].Width == "wide" && len(s.Figures) <= maxStackedFigures
 	s.Chart = b.leadChart(kpis)
 	return s
+}
+
+// startWith moves a column, together with the columns after it, right behind the names of the rows.
+func (v *tableView) startWith(column string) {
+	at := slices.Index(v.Columns, TableColumn{Name: column})
+	if at < 0 {
+		return
+	}
+	v.Columns = slices.Concat(v.Columns[:1], v.Columns[at:], v.Columns[1:at])
+	for i := range v.Rows {
+		cells := v.Rows[i].Cells
+		v.Rows[i].Cells = slices.Concat(cells[:1], cells[at:], cells[1:at])
+	}
 }
 
 // leadChart returns the chart of a section's main KPI. That is its first primary KPI, or else its first rate or score, because
