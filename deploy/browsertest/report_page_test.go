@@ -184,6 +184,45 @@ func TestReportPage(t *testing.T) {
 		require.Equal(t, []string{markupButton, "Agree", "Buy", "Call", "Help", "Pay"}, b.texts(buttonTitles))
 	})
 
+	t.Run("choosing a bot keeps a relative period without scripts", func(t *testing.T) {
+		b := open(t, false)
+		b.load(b.click(".presets a", "Last 7 days"))
+		b.fill("bot", "shop")
+		b.load(b.click(applyButton, ""))
+		require.Equal(t, "?bot=shop&from=now-6d%2Fd&to=today", eval[string](b, "location.search"))
+	})
+
+	t.Run("a bot leads to its channels, and the selection stays in view", func(t *testing.T) {
+		b := open(t, false)
+		b.do(chromedp.EmulateViewport(390, 400))
+		b.load(b.click("tbody a", "shop"))
+		b.load(b.click("tbody a", "voice"))
+		require.Equal(t, []string{"11"}, b.texts(clicks))
+		b.do(b.run(`document.querySelector("#clicks").scrollIntoView()`))
+		assert.Contains(t, eval[string](b, `document.elementFromPoint(50, 15).closest("h1").textContent`), `bot "shop" on channel "voice"`)
+		assert.Positive(t, eval[float64](b, `document.querySelector("#clicks h2").getBoundingClientRect().top -
+			document.querySelector(".pinned").getBoundingClientRect().bottom`), "the bar must not cover the heading")
+	})
+
+	t.Run("the controls of a phone open without scripts", func(t *testing.T) {
+		b := open(t, false)
+		b.do(chromedp.EmulateViewport(390, 900))
+		require.Empty(t, b.texts(applyButton))
+		b.do(b.click("label", "Period and filters"))
+		require.Equal(t, []string{"Apply"}, b.texts(applyButton))
+	})
+
+	t.Run("a text filter searches all rows of a long table", func(t *testing.T) {
+		b := open(t, true)
+		b.do(b.click("#clicks .filter input", ""), chromedp.KeyEvent("link RE"))
+		require.Equal(t, []string{"Return", "Agree"}, b.texts(buttonTitles))
+		require.Equal(t, []string{`2 of 9 rows match "link RE"`}, b.texts("#clicks [role=status]"))
+		b.do(b.click("#clicks th button", "Title"))
+		require.Equal(t, []string{"Agree", "Return"}, b.texts(buttonTitles))
+		b.do(b.click("#clicks .filter input", ""), chromedp.KeyEvent(kb.Escape))
+		require.Len(t, b.texts(buttonTitles), 6)
+	})
+
 	t.Run("markup in names stays text", func(t *testing.T) {
 		b := open(t, true)
 		b.load(b.click("tbody a", markupBot))

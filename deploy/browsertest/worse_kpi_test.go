@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/chromedp/chromedp"
+	"github.com/chromedp/chromedp/kb"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -59,4 +60,14 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 	pasted := proctest.Start(t, shell)
 	require.Equal(t, 0, pasted.ExitCode(), pasted)
 	assert.Regexp(t, `(?i)Likely cause: .*order`, pasted.Out.String())
+
+	t.Run("the keyboard reads a chart and opens a day", func(t *testing.T) {
+		b := newTab(b.ctx, t)
+		b.load(chromedp.Navigate(demo.URL() + "/report?bot=shop"))
+		b.do(b.run(`document.querySelector("#chart-unique-users a").focus()`), chromedp.KeyEvent(kb.Tab), chromedp.KeyEvent(kb.ArrowRight))
+		shown := eval[string](b, `getComputedStyle(document.querySelector("#chart-chats h3"), "::after").content`)
+		b.load(chromedp.KeyEvent(kb.Enter))
+		assert.Regexp(t, `^Tuesday, .*, bot "shop"$`, b.texts("h1")[0])
+		assert.Regexp(t, `^"Tue .*: `+b.texts("#kpi-chats b")[0]+`"$`, shown)
+	})
 }
