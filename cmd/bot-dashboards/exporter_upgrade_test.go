@@ -170,7 +170,8 @@ func testUpgrade(t *testing.T, program, released string) {
 	report := func(of promServer, job, from, to string) map[string]float64 {
 		values := map[string]float64{}
 		for line := range strings.Lines(run(proctest.Program(t), "report", "--format=csv", "--from="+from, "--to="+to, "--prometheus.url="+of.URL(), "--prometheus.selector=job='"+job+"'")) {
-			if columns := strings.Split(line, ","); len(columns) == 5 {
+			// The row "Period" is not a KPI, and differs because the reference reports end earlier.
+			if columns := strings.Split(line, ","); len(columns) == 5 && columns[0] != "Period" {
 				if v, err := strconv.ParseFloat(columns[3], 64); err == nil {
 					values[columns[1]] = v
 				}
