@@ -48,7 +48,8 @@ type Alert struct {
 	records   []rule    // recording rules that Stateful reads
 	group     string    // alerts that share recording rules have a rule group of their own
 	facts     string    // replaces Summary in Prometheus, whose templates can run queries
-	linkStart string    // template for the start of the dashboard link's time range; defaults to Range
+	linkStart string    // template for the start of the dashboard link's time range, and its trailing window
+	shortest  Duration  // the shortest window of a rule that has several
 	pending   *Duration // replaces the setting "for"
 }
 

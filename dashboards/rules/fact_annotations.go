@@ -48,7 +48,7 @@ func (f facts) templates(c comparison, unusual func(comparison) promql.Expr) (su
 			queriedValue(s.expected.Div(s.observations), arguments, ratingFormat))
 	}
 	summary = f.prefix + withWindow + text + "{{ else }}the last day has no data that could show a recovery{{ end }}."
-	return summary, withWindow + windowStartTemplate + "{{ else }}" + timeTemplate(-week) + "{{ end }}"
+	return summary, withWindow + windowStartTemplate + windowParameter + "{{ $window }}{{ else }}" + timeTemplate(-week) + "{{ end }}"
 }
 
 // queriedValue returns a template for the first result of a query from a [printfScope].

@@ -116,6 +116,7 @@ func (r thresholdRule) add() {
 	}
 	// A link that cannot tell which window fired must show both a sudden and a slow rise.
 	a.period = max(slices.Min(r.rate.Windows), slices.Max(r.rate.Windows)/2)
+	a.shortest = slices.Min(r.rate.Windows)
 	a.linkStart = r.linkStart()
 	starts, records := r.starts()
 	_, exceptionText := r.exception(r.recorded(r.rate.Windows...))
@@ -220,15 +221,15 @@ func (c comparison) recordUpperBound() rule {
 }
 
 // linkStart returns a template for the start of the dashboard link's time range, which is short if the shortest window
-// is above the threshold. It returns "" if all windows have the same range.
+// is above the threshold. It returns "" if the rule has only one window.
 func (r thresholdRule) linkStart() string {
 	shortest, longest := slices.Min(r.rate.Windows), slices.Max(r.rate.Windows)
-	if rangeFor(shortest) == rangeFor(longest) {
+	if shortest == longest {
 		return ""
 	}
 	r.scope = printfScope(r.scope, r.baseline.Per...)
 	ifSudden := withQuery(r.alert.above(r.selection, r.rate.Share, shortest), labelArguments(r.baseline.Per...))
-	return ifSudden + timeTemplate(-rangeFor(shortest)) + "{{ else }}" + timeTemplate(-rangeFor(longest)) + "{{ end }}"
+	return ifSudden + linkStartFor(shortest) + "{{ else }}" + linkStartFor(longest) + "{{ end }}"
 }
 
 // currentRates returns a template with a sentence about each of the threshold's windows.
