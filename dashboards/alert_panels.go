@@ -1,6 +1,7 @@
 package dashboards
 
 import (
+	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -9,6 +10,7 @@ import (
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	v2 "github.com/grafana/grafana-foundation-sdk/go/dashboardv2beta1"
+	"github.com/grafana/grafana-foundation-sdk/go/stat"
 	"github.com/grafana/grafana-foundation-sdk/go/table"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -61,12 +63,14 @@ func (b *board) firingAlerts() promql.Selector {
 func (b *board) alertCount() *panel {
 	rulesRun := promql.Scope{}.Of(rulesEvaluated).EachOver("last_over_time", promql.For(day)).Aggregate("count")
 	alerts := b.firingAlerts().Each().Max(alertName, severity, metric.Bot, metric.Channel, alertSegment, alertTool)
-	return b.stat("Alert count", "Number of firing alerts for the selected bots and channels, plus alerts about the exporter itself.\n\n"+
+	p := b.stat("Alert count", "Number of firing alerts for the selected bots and channels, plus alerts about the exporter itself.\n\n"+
 		"Alerts that Grafana evaluates are not counted. Click the number to see them.").
 		instant("{{"+severity.Name+"}}", alerts.Aggregate("count", severity).OrElse(promql.Number(0).Mul(rulesRun))).
 		override("byName", "critical", color(negative)).override("byName", "warning", color(warning)).
-		set(linked(linkTo("All alerts", "/alerting/list"))).
-		noValue("Alert rules are not loaded")
+		set(color(neutral), linked(linkTo("All alerts", "/alerting/list"))).
+		noValue("Alert rules are not loaded").large().atPresent()
+	options[stat.Options](p).ColorMode = common.BigValueColorModeBackgroundSolid
+	return p
 }
 
 // alertRule is a label with an alert's name, baseline and window, which identify one of its rules. For an alert in
@@ -74,30 +78,37 @@ func (b *board) alertCount() *panel {
 // the link of a firing alert opens.
 var alertRule = metric.Label{Name: "rule"}
 
-// rangeMappings maps the values of alertRule to time ranges.
-func (b *board) rangeMappings() []dashboard.ValueMapping {
-	ranges := rules.IncidentWindowRanges()
+// rangeMappings maps the values of alertRule to the length of a link's time range, followed by its trailing window.
+func (b *board) rangeMappings() (list []dashboard.ValueMapping) {
+	views := rules.IncidentWindowViews()
 	for _, a := range b.alertRules {
 		rule := a.Name + " " + a.Labels[alertBaseline.Name] + " " + a.Window
-		ranges[rule] = max(ranges[rule], a.Range())
-	}
-	var longer []string
-	for _, rule := range slices.Sorted(maps.Keys(ranges)) {
-		if ranges[rule] > rules.IncidentRange {
-			longer = append(longer, rule, ranges[rule].String())
+		if view := a.View(); view.Window > 0 && view.Range > views[rule].Range {
+			views[rule] = view
 		}
 	}
-	return []dashboard.ValueMapping{valueMapping(longer...), anyTextAs(rules.IncidentRange.String())}
+	rulesByView := map[string][]string{}
+	for _, rule := range slices.Sorted(maps.Keys(views)) {
+		view := views[rule].String()
+		rulesByView[view] = append(rulesByView[view], rule)
+	}
+	for _, view := range slices.Sorted(maps.Keys(rulesByView)) {
+		list = append(list, regexMapping("("+strings.Join(rulesByView[view], "|")+")", view))
+	}
+	return append(list, anyTextAs(rules.IncidentRange.String()))
 }
 
 // anyTextAs displays the same text in place of every value.
-func anyTextAs(text string) dashboard.ValueMapping {
-	return dashboard.ValueMapping{RegexMap: &dashboard.RegexMap{Type: dashboard.MappingTypeRegexToText,
-		Options: dashboard.DashboardRegexMapOptions{Pattern: "/^.+$/", Result: dashboard.ValueMappingResult{Text: &text}}}}
-}
+func anyTextAs(text string) dashboard.ValueMapping { return regexMapping(".+", text) }
 
 // The title and the path of the link from a row of an alert table to the alert's dashboard.
 const alertLinkTitle, alertLinkPath = "Open the dashboard for this alert", "/d/bot-${__data.fields.module}"
+
+// alertVariables holds the URL parameters that select the subject of a row's alert.
+var alertVariables = append(slices.Clone(rowVariables), "var-segment=${__data.fields.Segment:percentencode}")
+
+// millisecondsColumn returns the settings for a hidden column that holds a time for links.
+func millisecondsColumn() []field { return append(hide(), unit(unitPlain), decimals(0)) }
 
 // everything is the label value with which a link selects all values of a variable.
 const everything = "All"
@@ -105,8 +116,7 @@ const everything = "All"
 // alertList shows the firing alerts, most severe first. Several rules of an alert can fire at once, so
 // each row shows the rule that has been active for longest.
 func (b *board) alertList() *panel {
-	toDashboard := linkToLast("${__data.fields.Range}", alertLinkTitle, alertLinkPath,
-		append(slices.Clone(rowVariables), "var-segment=${__data.fields.Segment:percentencode}")...)
+	toDashboard := linkToLast("${__data.fields.Range}", alertLinkTitle, alertLinkPath, alertVariables...)
 	notApplicable := mapped(valueMapping("", "–"))
 	p := b.table("Firing alerts", "Firing alerts for the selected bots and channels and for the exporter, most severe first.\n\n"+
 		"Click an alert name to see its chart, or \"Runbook\" for steps to fix the problem.").
@@ -116,9 +126,9 @@ func (b *board) alertList() *panel {
 		labelColumn("Segment", alertSegment, notApplicable).
 		labelColumn("Tool", alertTool, notApplicable).
 		labelColumn("Severity", severity, cellWidth(84), coloredText(), mapped(severityMapping)).
-		labelColumn(alertModule.Name, alertModule, hide()...).
-		labelColumn("Range", alertRule, append(hide(), mapped(b.rangeMappings()...))...).
-		labelColumn("Runbook", alertState, b.runbookCell()...)
+		addColumn(alertModule.Name, alertModule.Name, hide()).
+		addColumn(alertRule.Name, "Range", append(hide(), mapped(b.rangeMappings()...))).
+		addColumn(alertState.Name, "Runbook", b.runbookCell())
 
 	subject := []metric.Label{alertName, metric.Bot, metric.Channel, alertSegment, alertTool}
 	byRule := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each()).Lowest(subject...).
@@ -126,13 +136,27 @@ func (b *board) alertList() *panel {
 	windows := rules.IncidentWindows().Lowest(subject...).JoinLabels(alertRule, alertWindow)
 	since := byRule.MulCopying([]metric.Label{alertRule}, windows, subject...).OrIgnoring(alertRule, byRule).
 		Min(append(subject, severity, alertModule, alertRule, alertState)...)
-	p.column("Since", promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, everything).DefaultLabel(metric.Channel, everything),
-		unit("time:[since] MMM D, HH:mm"), cellWidth(160))
+	p.sinceColumn(promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, everything).DefaultLabel(metric.Channel, everything))
 
 	o := options[table.Options](p)
 	o.ShowHeader = false // leaves room for another alert
 	o.SortBy = []common.TableSortByFieldState{{DisplayName: "Severity", Desc: new(false)}, {DisplayName: "Since", Desc: new(false)}}
-	return p.noValue("No alerts are firing")
+	return p.noValue("No alerts are firing").atPresent()
+}
+
+// sinceColumn adds the time at which each alert began. On the overview, it links to the whole incident, because the
+// link of the alert's name opens only the latest windows.
+func (p *panel) sinceColumn(since promql.Expr) {
+	const leadIn = 12 * time.Hour // a small bot's alert can fire hours after the cause
+	fields := []field{unit("time:[since] MMM D, HH:mm"), cellWidth(176)}
+	if p.board.UID == overviewUID {
+		from := p.calculate("from", "Value", "-", fmt.Sprint(leadIn.Milliseconds()))
+		p.addColumn(from, from, millisecondsColumn())
+		url := alertLinkPath + "?from=${__data.fields.from}&to=now&" + strings.Join(alertVariables, "&")
+		fields = append(fields, linked(linkTo("See how the problem began", url)))
+		*p.Description += " Click the time to see how the problem began."
+	}
+	p.column("Since", since, fields...)
 }
 
 // runbookCell returns the settings that turn any cell in an alert's row into a link to its runbook.
@@ -167,9 +191,9 @@ func (b *board) alertHistory() *panel {
 	}
 	// edge returns the first or last time at which the alert fired, plus a margin, in Unix milliseconds.
 	edge := func(function string, margin time.Duration) promql.Expr {
-		return promql.Number(1000).Mul(inWeek(function, fired.Func("timestamp")).Add(promql.Number(margin.Seconds())))
+		return promql.Number(1000).Mul(inWeek(function, fired.Func("timestamp")).Add(promql.Number(margin.Seconds())).NotInFuture())
 	}
-	digits := append(hide(), unit(unitPlain), decimals(0))
+	digits := millisecondsColumn()
 	return p.column("Count", inWeek("count_over_time", began), cellWidth(70)).
 		column("Duration", promql.Number(300).Mul(inWeek("count_over_time", fired)), unit(unitSeconds), decimals(1), cellWidth(110)).
 		column("from", edge("min_over_time", -time.Duration(rules.IncidentRange)), digits...).

@@ -89,3 +89,15 @@ func TestAlertAnnotationsAreOffByDefault(t *testing.T) {
 		}
 	}
 }
+
+func TestExporterStartIsMarkedAlthoughAnotherTargetHasSeveralStartTimes(t *testing.T) {
+	var h promtest.History
+	h.Load(t, time.Minute, `bot_exporter_build_info{job="bots",instance="a",version="1"} 1x10`)
+	h.Load(t, time.Minute, `process_start_time_seconds{job="bots",instance="a"} 42x10`)
+	for _, path := range []string{"/metrics", "/metrics/probes"} {
+		h.Load(t, time.Minute, fmt.Sprintf(`process_start_time_seconds{job="kubelet",instance="n",metrics_path=%q} 7x10`, path))
+	}
+	starts := h.At(t, view.Fill(*allDashboards(t)[0].Classic.Annotations.List[1].Expr), time.Unix(0, 0))
+	require.Len(t, starts, 1)
+	assert.InDelta(t, 42_000, starts[0].F, 0)
+}

@@ -38,7 +38,8 @@ func (b *board) addAnnotations() {
 		return fmt.Sprintf("last_over_time(%s{%s}[%s]%s)", d.Name, strings.Join(b.scope.Target, ","), promql.Interval, promql.NextStep)
 	}
 	started.UseValueForTime = new(true)
-	started.Expr = new(fmt.Sprintf("1000 * %s * on (job, instance) group_right () %s",
+	// Other targets, such as the kubelet, expose several start times under one job and instance.
+	started.Expr = new(fmt.Sprintf("1000 * max by (job, instance) (%s) * on (job, instance) group_right () %s",
 		inStep(self.StartTime), inStep(self.BuildInfo)))
 	for _, m := range modules() {
 		if m.releases != nil && b.UID != healthUID {

@@ -29,14 +29,14 @@ func chatsModule() module {
 		headlines: func(b *board) headlines {
 			return headlines{
 				numbers: []*panel{b.kpi(collectors.Chats).noValue(noStartedChats), b.kpi(collectors.Containment).noValue(noClosedChats)},
-				trends:  []*panel{b.countTrend(collectors.Chats).noValue(noStartedChats), b.containmentTrend()},
+				trends:  []*panel{b.containmentTrend(), b.countTrend(collectors.Chats).noValue(noStartedChats)},
 			}
 		},
 	}
 }
 
 func (b *board) containmentTrend() *panel {
-	return b.rateTrend(collectors.Containment, "contained chats").withLongSteps().noValue(noClosedChats)
+	return b.rateTrend(collectors.Containment).noValue(noClosedChats)
 }
 
 // repeatContactRate shows the share of contained chats (those that the bot handled without a human)
@@ -63,14 +63,10 @@ func (b *board) repeatContactRate() *panel {
 
 func chatsBoard(b *board) {
 	b.row(rangeRow)
-	b.line(tileHeight,
-		b.kpi(collectors.Chats).noValue(noStartedChats),
-		b.kpi(collectors.Containment).noValue(noClosedChats),
-		b.kpi(collectors.AbandonedChats).noValue(noClosedChats),
-		b.kpi(collectors.FallbackRate).noValue(noFallback),
-	)
 	b.statusLine()
-	b.line(chartHeight,
+	b.alertCharts(
+		b.linkToBreakdowns(b.rateTrend(collectors.FallbackRate)).withUsual(b.usual(collectors.FallbackBaseline)).noValue(noFallback),
+		b.rateTrend(collectors.AbandonedChats).withUsual(b.usual(collectors.AbandonmentBaseline)).noValue(noClosedChats),
 		b.lines("User messages and replies", "Number of user messages, and of the bot's replies to them. If messages continue while "+
 			"replies stop, the bot is not responding. Greetings and proactive messages are not replies."+lastStepNote).
 			series("user messages", b.perStep(collectors.MessagesOfUsers), color(second)).
@@ -78,8 +74,12 @@ func chatsBoard(b *board) {
 			watchedBy("BotSilent").noValue(noMessage),
 		b.quantileTrend("Response time", "the time from a user's first unanswered message to the bot's reply", collectors.TimeToAnswer).
 			noValue(noAnswer),
-		b.rateTrend(collectors.FallbackRate, "fallbacks").noValue(noFallback),
-		b.rateTrend(collectors.AbandonedChats, "abandoned chats").withLongSteps().noValue(noClosedChats),
+	)
+	b.line(tileHeight,
+		b.kpi(collectors.Chats).noValue(noStartedChats),
+		b.kpi(collectors.Containment).noValue(noClosedChats),
+		b.kpi(collectors.AbandonedChats).noValue(noClosedChats),
+		b.kpi(collectors.FallbackRate).noValue(noFallback),
 	)
 	b.line(8,
 		b.containmentTrend(),

@@ -57,13 +57,11 @@ const (
 
 // Sentences that are appended to a panel's description to explain its comparison and its colors.
 const (
-	comparisonValueNote = "\n\nThe gray value is for the earlier period selected under \"Compare with\". It is omitted if the data does " +
-		"not cover all of that period. Rates change by percentage points (pp)."
-	comparisonLineNote = "\n\nThe dashed gray line shows the earlier period selected under \"Compare with\"."
-	alertThresholdNote = "\n\nThe dashed orange line is the alert's fixed threshold. The alert checks each bot and channel separately, " +
-		"over a window that can be longer than one step."
-	optionalNote  = "\n\nA bot that has never sent this signal has no rate, and is excluded from the rate of several bots."
-	thresholdNote = "\n\nA colored value has crossed its threshold. A missing value can mean that the sample is too small."
+	comparisonValueNote = "\n\nThe caption has the value for the period under \"Compare with\", if the data covers all of that period."
+	comparisonLineNote  = "\n\nThe gray line shows the period under \"Compare with\"."
+	alertThresholdNote  = "\n\nThe dashed orange line is the alert's fixed threshold, which applies per bot and channel."
+	optionalNote        = "\n\nA bot that has never sent this signal has no rate, and is excluded from the rate of several bots."
+	thresholdNote       = "\n\nA colored value has crossed its threshold. A missing value can mean that the sample is too small."
 )
 
 // object is a JSON object for which the Grafana SDK has no type.
@@ -139,6 +137,12 @@ func rangeMapping(from, to float64, text string) dashboard.ValueMapping {
 	return dashboard.ValueMapping{RangeMap: m}
 }
 
+// regexMapping replaces the texts that match a pattern entirely. The replacement may refer to groups, such as $1.
+func regexMapping(pattern, text string) dashboard.ValueMapping {
+	return dashboard.ValueMapping{RegexMap: &dashboard.RegexMap{Type: dashboard.MappingTypeRegexToText,
+		Options: dashboard.DashboardRegexMapOptions{Pattern: "/^" + pattern + "$/", Result: dashboard.ValueMappingResult{Text: &text}}}}
+}
+
 func colorSetting(by dashboard.FieldColor) field {
 	return setting("color", by, func(c *fieldConfig) { c.Color = &by })
 }
@@ -166,12 +170,18 @@ func dashedIn(c string) []field {
 		color(c),
 		custom("drawStyle", common.GraphDrawStyleLine),
 		custom("lineWidth", 1),
-		custom("lineStyle", common.LineStyle{Fill: new(common.LineStyleFillDash), Dash: []float64{6, 6}}),
+		dashes(),
 		custom("fillOpacity", 0),
 		custom("showPoints", common.VisibilityModeNever),
 		custom("stacking", common.StackingConfig{Mode: new(common.StackingModeNone), Group: new("before")}),
 	}
 }
+
+func dashes() field {
+	return custom("lineStyle", common.LineStyle{Fill: new(common.LineStyleFillDash), Dash: []float64{6, 6}})
+}
+
+func notInLegend() field { return custom("hideFrom", common.HideSeriesConfig{Legend: true}) }
 
 // bar draws a proportional bar in a table cell.
 func bar(c string) []field {
@@ -185,7 +195,7 @@ func bar(c string) []field {
 func valueMapping(words ...string) dashboard.ValueMapping {
 	m := dashboard.ValueMap{Type: dashboard.MappingTypeValueToText, Options: map[string]dashboard.ValueMappingResult{}}
 	for i := 0; i < len(words); i += 2 {
-		m.Options[words[i]] = dashboard.ValueMappingResult{Text: &words[i+1], Index: new(int32(i / 2))}
+		m.Options[words[i]] = dashboard.ValueMappingResult{Text: &words[i+1]}
 	}
 	return dashboard.ValueMapping{ValueMap: &m}
 }
@@ -196,7 +206,7 @@ func ifNull(text, color string) dashboard.ValueMapping {
 	return dashboard.ValueMapping{SpecialValueMap: &dashboard.SpecialValueMap{
 		Type: dashboard.MappingTypeSpecialValue,
 		Options: dashboard.DashboardSpecialValueMapOptions{
-			Match: dashboard.SpecialValueMatchNullAndNan, Result: dashboard.ValueMappingResult{Text: &text, Color: &color, Index: new(int32(9))},
+			Match: dashboard.SpecialValueMatchNullAndNan, Result: dashboard.ValueMappingResult{Text: &text, Color: &color},
 		},
 	}}
 }

@@ -91,7 +91,7 @@ func Defaults() Config {
 		Folder:     "Virtual assistant",
 		Rules:      rules.Defaults(),
 		Verified:   Evaluation{"resolution", "resolved"},
-		Thresholds: Thresholds{CSATResponseRate: Limit{0.2, 0.05}, Containment: Limit{0.6, 0.4}},
+		Thresholds: Thresholds{CSATResponseRate: Limit{0.1, 0.05}, Containment: Limit{0.6, 0.4}},
 	}
 }
 

@@ -28,13 +28,14 @@ type classic = dashboard.Dashboard //nolint:staticcheck // the newer schemas req
 // board is a dashboard under construction. Panels are laid out line by line, from left to right.
 type board struct {
 	Dashboard
-	cfg            Config
-	scope          promql.Scope
-	quantileWindow promql.Window       // window for quantiles over the selected time range
-	y, id          uint32              // y is the vertical position of the next panel; id is the last temporary panel ID
-	collapsed      *dashboard.RowPanel // the collapsed row that receives new panels, or nil
-	queries        strings.Builder     // text of all queries and legends, used to find unused variables
-	errs           []error
+	cfg             Config
+	scope           promql.Scope
+	quantileWindow  promql.Window       // window for quantiles over the selected time range
+	trendResolution promql.Window       // time between the samples that trends read, and their shortest step
+	y, id           uint32              // y is the vertical position of the next panel; id is the last temporary panel ID
+	collapsed       *dashboard.RowPanel // the collapsed row that receives new panels, or nil
+	queries         strings.Builder     // text of all queries and legends, used to find unused variables
+	errs            []error
 
 	alertLimits map[string]rules.Limit // keyed by KPI name
 	alertRules  []*rules.Alert
@@ -51,6 +52,7 @@ func newBoard(cfg Config, m module, limits map[string]rules.Limit, alertRules []
 	builder := dashboard.NewDashboardBuilder(m.title) //nolint:staticcheck // see classic
 	built, err := builder.Uid(m.uid).Description(m.description).Tags([]string{tag}).Readonly().Version(1).
 		Tooltip(dashboard.DashboardCursorSyncCrosshair).Time("now-24h", "now").Refresh("5m").WeekStart("monday").Build()
+	built.Timepicker = timePicker()
 	help := strings.TrimSuffix(rules.Defaults().RunbookURL, "runbooks") + "docs/how-to/troubleshooting.md#metrics-are-missing-or-wrong"
 	built.Links = []dashboard.DashboardLink{{
 		Title: "Virtual assistant", Type: dashboard.DashboardLinkTypeDashboards, Tags: []string{tag}, AsDropdown: true, IncludeVars: true,
@@ -61,7 +63,7 @@ func newBoard(cfg Config, m module, limits map[string]rules.Limit, alertRules []
 	b := &board{
 		Dashboard: Dashboard{UID: m.uid, Title: m.title, Classic: &built}, cfg: cfg,
 		scope: promql.Dashboard(cfg.matchers()...), quantileWindow: promql.Range, errs: []error{err}, alertLimits: limits,
-		alertRules: alertRules,
+		alertRules: alertRules, trendResolution: "5m",
 	}
 	b.scope.UserWindow = string(userWindow)
 	b.scope.Replicas = cfg.Rules.ReplicaLabels()
@@ -138,7 +140,11 @@ func (b *board) place(p *panel, x, y, height uint32) {
 
 func (b *board) build() (Dashboard, error) {
 	if b.UID != healthUID {
-		b.addCustomVariables()
+		b.addUserWindowVariable()
+		b.addCompareVariable()
+	}
+	if b.uses(variableName(smoothing)) {
+		b.addSmoothingVariable()
 	}
 	b.addAnnotations()
 	b.assignIDs()

@@ -24,6 +24,8 @@ type module struct {
 	uid, title, description string // identify and describe the module's dashboard
 
 	fill func(*board) // adds the panels; nil if the module has no dashboard of its own
+	// breakdown is the title of the links to this dashboard, if it shows which part of a bot has a problem.
+	breakdown string
 	// headlines builds the module's panels for the overview.
 	headlines func(*board) headlines
 	// sharedPanels builds panels for other dashboards. It is keyed by dashboard UID.
@@ -37,6 +39,7 @@ type module struct {
 type headlines struct {
 	numbers []*panel
 	trends  []*panel // time series charts
+	leads   bool     // whether the trends come first, because most problems change them
 	// explains is the name of an earlier module's KPI that this module breaks down. The panels of that
 	// KPI link to this module's dashboard too.
 	explains string

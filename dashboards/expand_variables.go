@@ -16,9 +16,10 @@ import (
 
 // View holds the values that Fill substitutes for Grafana's variables.
 type View struct {
-	Range   time.Duration // length of the time range
-	Step    time.Duration // step of charts
-	Compare time.Duration // how far back the comparison period lies; defaults to a week
+	Range     time.Duration // length of the time range
+	Step      time.Duration // step of charts
+	Compare   time.Duration // how far back the comparison period lies; defaults to a week
+	Smoothing time.Duration // trailing window of trends; defaults to the option "auto"
 	// End is the end of the time range. Range queries need it. If it is zero, the time range ends
 	// at the evaluation time.
 	End time.Time
@@ -53,11 +54,15 @@ func (p *Panel) View(length time.Duration, end time.Time) (View, error) {
 			return View{}, fmt.Errorf("invalid minimum step: %w", err)
 		}
 	}
+	return View{Range: length, Step: max(roundStep(length/time.Duration(points)), time.Duration(minStep)), End: end}, nil
+}
+
+func roundStep(d time.Duration) time.Duration {
 	i := 0
-	for i < len(roundSteps)-1 && length/time.Duration(points) >= roundSteps[i].below {
+	for i < len(roundSteps)-1 && d >= roundSteps[i].below {
 		i++
 	}
-	return View{Range: length, Step: max(roundSteps[i].step, time.Duration(minStep)), End: end}, nil
+	return roundSteps[i].step
 }
 
 // Points returns the times of a chart's first and last points. Like Grafana in the UTC time zone, it
@@ -73,6 +78,7 @@ var labelVariable = regexp.MustCompile(`\$[a-z_]+|\$\{[a-z_]+:regex\}`)
 func (v View) Fill(expr string) string {
 	seconds := func(d time.Duration) string { return fmt.Sprintf("%ds", int64(d/time.Second)) }
 	compare := cmp.Or(v.Compare, 7*day)
+	trailing := cmp.Or(v.Smoothing, max(minAutoSmoothing, roundStep(v.Range/windowsPerRange)))
 	ends := []string{
 		"@ " + promql.Start + " offset " + string(compareOffset), "offset " + seconds(v.Range+compare),
 		"@ " + promql.Start, "offset " + seconds(v.Range), "@ " + promql.End, "@ end()",
@@ -82,7 +88,7 @@ func (v View) Fill(expr string) string {
 	}
 	expr = strings.NewReplacer(append(ends,
 		string(userWindow), "7d", string(compareOffset), seconds(compare), string(promql.Range), seconds(v.Range),
-		string(promql.Interval), seconds(v.Step),
+		string(promql.Interval), seconds(v.Step), string(smoothing), seconds(trailing),
 	)...).Replace(expr)
 	return labelVariable.ReplaceAllString(expr, ".*")
 }

@@ -108,21 +108,22 @@ func (b *board) healthState() {
 			"\"no\" if the process is not ready or Prometheus cannot scrape it.").
 			instant(instanceLegend, b.of(self.Ready).Each().Or(down.Mul(b.up(""))).Max(promql.Instance).
 				Or(b.backfilled().UnlessAny(b.of(self.Ready).EachOver("last_over_time", promql.For(day))))).
-			set(append(yesIsGood[:2:2], mapped(valueMapping("0", "no", "1", "yes"), backfilledMapping))...).noValue(noTarget).noValueIsBad(),
+			set(append(yesIsGood[:2:2], mapped(valueMapping("0", "no", "1", "yes"), backfilledMapping))...).
+			noValue(noTarget).noValueIsBad().atPresent(),
 		b.stat("Lag", "Number of messages in the NATS stream that each exporter process has not yet read. The number is colored if it "+
 			"reaches the alert threshold. While a process is catching up, the panel also estimates the remaining time from its speed so "+
 			"far.").
 			instant(instanceLegend, b.perProcess(self.Lag)).
 			instant(instanceLegend+" time left", b.perProcess(self.ReplaySecondsLeft).Where(">", 0), unit(unitSeconds), color(plain)).
-			set(b.lagLimit().fields()...).noValue(noExporterAnswers).noValueIsBad(),
+			set(b.lagLimit().fields()...).noValue(noExporterAnswers).noValueIsBad().atPresent(),
 		b.stat("Last event", "Time since NATS stored the most recent event that the exporter has counted. A high value means that either "+
 			"no users are chatting or the bots have stopped sending events.").
 			instant("", promql.Time().Sub(b.of(self.LastEvent).EachOver("last_over_time", promql.For(day)).Where(">", 0).Max())).
-			set(unit(unitSeconds), decimals(0)).noValue("No events seen"),
+			set(unit(unitSeconds), decimals(0)).noValue("No events seen").atPresent(),
 		b.stat("Stream mismatch", "Shows \"yes\" if the NATS stream no longer matches the exporter's checkpoint (its saved counters and "+
 			"stream position), for example because the stream was re-created. The exporter then stops counting events until you resolve the "+
 			"mismatch. See the BotStreamIdentityBroken runbook.").
-			instant("", b.of(self.Mismatch).Each().Max()).set(append(anyIsBad, yesNo)...).noValue(noExporterAnswers),
+			instant("", b.of(self.Mismatch).Each().Max()).set(append(anyIsBad, yesNo)...).noValue(noExporterAnswers).atPresent(),
 		b.stat("Rejection rate", "Percentage of the messages in the NATS stream that the exporter rejected and did not count. For the "+
 			"reasons, see the \"Rejected messages\" table in the \"Events\" row.").
 			instant("", b.total(collectors.RejectedEvents)).set(unit(unitShare), decimals(2)).
@@ -154,7 +155,7 @@ func (b *board) eventDelayChart() *panel {
 	p := b.lines("Event delay", "The "+name+" of the time between an event's timestamp and the moment when NATS stored it, for the worst "+
 		"bot and channel. A high value means that a sender queues events or has an incorrect clock."+estimateNote)
 	scale := p.durationAxis(alert.At)
-	worst := quantile(alert.Quantile, b.of(collectors.EventDelay), promql.Interval, botChannel...).Max()
+	worst := chartQuantile(alert.Quantile, b.of(collectors.EventDelay), promql.Interval, botChannel...).Max()
 	return p.series(name, scale.apply(worst), color(primary)).limitLine(upperLimit(alert.At/float64(scale), alert.Alerts...)).noValue(noEvent)
 }
 

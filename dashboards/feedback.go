@@ -3,6 +3,7 @@ package dashboards
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 var (
@@ -13,7 +14,7 @@ var (
 	}
 )
 
-const noRating, noReviewable = "No ratings, or incomplete data for this range", "No recent data on reviewable responses"
+const noRating, noReviewable = "No ratings, or partial data", "No recent data on reviewable responses"
 
 func feedbackModule() module {
 	return module{
@@ -37,7 +38,7 @@ func feedbackBoard(b *board) {
 	b.filter(mix, "Chat feedback", collectors.ChatsFeedback)
 
 	// The KPI's name alone would suggest all responses that users could rate.
-	rated := b.kpi(collectors.RatedResponses).override("byName", thisPeriod, displayName("rated responses")).noValue(noRating)
+	rated := b.kpi(collectors.RatedResponses).override("byName", thisPeriod, unit("suffix:rated")).noValue(noRating)
 
 	b.row(rangeRow)
 	b.line(tileHeight,
@@ -50,7 +51,7 @@ func feedbackBoard(b *board) {
 	)
 	b.statusLine()
 	b.line(chartHeight,
-		b.rateTrend(collectors.PositiveShare, "thumbs up").withLongSteps().noValue(noRating),
+		b.rateTrend(collectors.PositiveShare).withUsual(promql.Number(1).Sub(b.usual(collectors.FeedbackBaseline))).noValue(noRating),
 		b.bars("Feedback over time", "Number of feedback ratings that users gave. When a user changes a rating, the chart shows −1 for "+
 			"the old rating and +1 for the new rating.").
 			partsOver(collectors.RatedResponses, collectors.Rating, ratings...).noValue(noRating),

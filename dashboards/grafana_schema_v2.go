@@ -29,7 +29,7 @@ func manifest(d *classic) (resource.Manifest, error) {
 	t.AutoRefresh = *d.Refresh
 	t.WeekStart = new(v2.TimeSettingsSpecWeekStartMonday)
 	t.AutoRefreshIntervals = []string{"30s", "1m", "5m", "15m", "1h"}
-	errs := []error{convertJSON(d.Links, &spec.Links)}
+	errs := []error{convertJSON(d.Links, &spec.Links), convertJSON(d.Timepicker.QuickRanges, &t.QuickRanges)}
 	for i := range d.Annotations.List {
 		spec.Annotations = append(spec.Annotations, annotationV2(&d.Annotations.List[i]))
 	}
@@ -115,6 +115,8 @@ func panelV2(p *dashboard.Panel) (*v2.PanelKind, error) {
 			v2.TransformationKind{Kind: t.Id, Spec: v2.DataTransformerConfig{Id: t.Id, Options: t.Options}})
 	}
 	data.QueryOptions.Interval = p.Interval
+	data.QueryOptions.TimeFrom = p.TimeFrom
+	data.QueryOptions.HideTimeOverride = p.HideTimeOverride
 	if p.MaxDataPoints != nil {
 		data.QueryOptions.MaxDataPoints = new(int64(*p.MaxDataPoints))
 	}
@@ -156,6 +158,16 @@ func variableV2(v *dashboard.VariableModel) (v2.VariableKind, error) {
 		k.Spec.Label = v.Label
 		k.Spec.PluginId = *v.Query.String
 		return v2.VariableKind{DatasourceVariableKind: k}, convertJSON(v.Current, &k.Spec.Current)
+	case dashboard.VariableTypeInterval:
+		k := v2.NewIntervalVariableKind()
+		k.Spec.Name = v.Name
+		k.Spec.Label = v.Label
+		k.Spec.Query = *v.Query.String
+		k.Spec.Hide = hide
+		k.Spec.Auto = *v.Auto
+		k.Spec.AutoMin = *v.AutoMin
+		k.Spec.AutoCount = int64(*v.AutoCount)
+		return v2.VariableKind{IntervalVariableKind: k}, convertJSON(v.Current, &k.Spec.Current)
 	case dashboard.VariableTypeCustom:
 		k := v2.NewCustomVariableKind()
 		k.Spec.Name = v.Name
@@ -168,9 +180,11 @@ func variableV2(v *dashboard.VariableModel) (v2.VariableKind, error) {
 	k := v2.NewQueryVariableKind()
 	k.Spec.Name = v.Name
 	k.Spec.Label = v.Label
-	k.Spec.Definition = v.Definition
 	k.Spec.AllValue = v.AllValue
 	k.Spec.Hide = hide
+	if v.Regex != nil {
+		k.Spec.Regex = *v.Regex
+	}
 	k.Spec.Multi = v.Multi != nil
 	k.Spec.IncludeAll = v.IncludeAll != nil
 	k.Spec.Query = queryV2(object{"query": v.Query, "refId": v.Name})

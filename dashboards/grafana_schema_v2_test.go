@@ -92,7 +92,8 @@ func toClassic(d object) object {
 	return object{
 		"uid": jsonPath(d, "metadata", "name"), "title": jsonPath(spec, "title"), "description": jsonPath(spec, "description"), "tags": jsonPath(spec, "tags"),
 		"editable": jsonPath(spec, "editable"), "links": jsonPath(spec, "links"), "time": pickNonZero(when, "from", "to"), "refresh": jsonPath(when, "autoRefresh"),
-		"weekStart": jsonPath(when, "weekStart"), "templating": object{"list": variables}, "annotations": object{"list": marks}, "panels": panels,
+		"timepicker": object{"quick_ranges": jsonPath(when, "quickRanges")},
+		"weekStart":  jsonPath(when, "weekStart"), "templating": object{"list": variables}, "annotations": object{"list": marks}, "panels": panels,
 	}
 }
 
@@ -110,6 +111,9 @@ func toClassicVariable(kind, spec any) object {
 		v["type"], v["query"] = "datasource", jsonPath(spec, "pluginId")
 	case "CustomVariable":
 		v["type"], v["query"], v["options"] = "custom", jsonPath(spec, "query"), jsonPath(spec, "options")
+	case "IntervalVariable":
+		maps.Copy(v, pickNonZero(spec, "query", "auto", "auto_min", "auto_count"))
+		v["type"], v["refresh"] = "interval", map[any]any{"onTimeRangeChanged": 2.0}[jsonPath(spec, "refresh")]
 	default:
 		v["type"], v["query"], v["datasource"] = "query", jsonPath(spec, "query", "spec", "query"), datasourceOf(jsonPath(spec, "query"))
 		v["refresh"] = map[any]any{"onDashboardLoad": 1.0, "onTimeRangeChanged": 2.0}[jsonPath(spec, "refresh")]
@@ -120,7 +124,7 @@ func toClassicVariable(kind, spec any) object {
 
 func toClassicPanel(spec any) object {
 	p, data := pickNonZero(spec, "id", "title", "description"), jsonPath(spec, "data", "spec")
-	maps.Copy(p, pickNonZero(jsonPath(data, "queryOptions"), "interval", "maxDataPoints"))
+	maps.Copy(p, pickNonZero(jsonPath(data, "queryOptions"), "interval", "maxDataPoints", "timeFrom", "hideTimeOverride"))
 	p["type"], p["options"], p["fieldConfig"] = jsonPath(spec, "vizConfig", "group"), jsonPath(spec, "vizConfig", "spec", "options"), jsonPath(spec, "vizConfig", "spec", "fieldConfig")
 	targets, changes := []any{}, []any{}
 	for _, q := range jsonList(jsonPath(data, "queries")) {

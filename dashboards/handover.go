@@ -27,25 +27,38 @@ func handoverModule() module {
 		description: "Shows how often users ask for a human agent and how long they wait. A user can ask for a takeover (a human agent " +
 			"joins the chat) or for a ticket.",
 		headlines: func(b *board) headlines {
-			return headlines{numbers: []*panel{b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats)}, trends: []*panel{b.handoverTrend()}}
+			rate := b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats)
+			return headlines{numbers: []*panel{rate}, trends: []*panel{b.handoverTrend()}, leads: true}
 		},
 	}
 }
 
 func (b *board) handoverTrend() *panel {
-	return b.rateTrend(collectors.ChatsHandoverRate, "handovers").withLongSteps().noValue(noStartedChats)
+	return b.rateTrend(collectors.ChatsHandoverRate).withUsual(b.usual(collectors.HandoverBaseline)).noValue(noStartedChats)
 }
 
 // longestWaitChart charts the wait of the user who has been waiting longest.
 func (b *board) longestWaitChart() *panel {
 	const alert = "BotHandoverWaitingNow"
 	threshold := time.Duration(rules.Settings[rules.Age](b.cfg.Rules.Alerts, alert).Above).Seconds()
-	p := b.lines("Longest open wait", "Longest time that a user had been waiting without a human agent accepting the request. Users "+
+	p := b.trend("Longest open wait", "Longest time that a user had been waiting without a human agent accepting the request. Users "+
 		"who asked more than an hour earlier are not counted."+alertThresholdNote)
 	scale := p.durationAxis(threshold)
-	longest := b.of(collectors.HandoverOldestRecentWait).EachOver("max_over_time", promql.Interval).Max()
-	return p.series("longest wait", scale.apply(longest), color(primary)).limitLine(upperLimit(threshold/float64(scale), alert)).
-		noValue(noTakeover)
+	wait := b.of(collectors.HandoverOldestRecentWait)
+	longest := wait.EachOver("max_over_time", promql.Interval+":1m").Max() // the step before each point
+	return p.query("longest wait", false, "", scale.apply(longest), color(primary)).
+		latest("latest", scale.apply(wait.Each().Max())).
+		limitLine(upperLimit(threshold/float64(scale), alert)).noValue(noTakeover)
+}
+
+// missedHandovers creates a tile with the rate of missed handovers, and their number as its caption.
+func (b *board) missedHandovers() *panel {
+	const missed = "missed handovers"
+	k := collectors.UnansweredRequests
+	return b.stat(k.Name, k.Description).set(units[k.Unit]...).
+		instant(thisPeriod, b.total(k)).
+		instant(missed, b.total(count(k.Numerator)).Func("round")).override("byName", missed, mapped(numberAs("$1 missed"))).
+		transform("joinByField", joinByTime).withCaption(missed).noValue(noTakeover)
 }
 
 func handoverBoard(b *board) {
@@ -60,34 +73,32 @@ func handoverBoard(b *board) {
 	q := b.alertLimits[collectors.WaitForOperator.Name].Quantile
 
 	b.row(rangeRow)
+	b.statusLine(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
+		"longest current wait. Users who asked more than an hour ago are not counted, because they have probably "+
+		"left.").
+		instant("users", waiting.Now().Sum().And(inChat())).
+		instant("longest wait", b.of(collectors.HandoverOldestRecentWait).Now().Max().And(inChat()), units[collectors.UnitSeconds]...).
+		noValue(noTakeover).withWidth(5).atPresent())
+	b.alertCharts(
+		b.linkToBreakdowns(b.handoverTrend()).watchedBy("BotHandoverFell"),
+		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
+		b.longestWaitChart(),
+		b.bars("Accepted and missed handovers", "Number of waits for a human agent that ended. A handover is missed if the chat closed "+
+			"before a human agent joined.").
+			series("missed", b.perStep(missed), color(negative)).
+			series("accepted", b.perStep(countAll(collectors.HandoverWait)), color(neutral)).
+			watchedBy("BotHandoverUnanswered").noValue(noTakeover),
+	)
 	b.line(tileHeight,
 		b.kpi(collectors.ChatsHandoverRate).noValue(noStartedChats),
 		b.kpi(collectors.UsersHandoverRate).noValue(noStartedChats),
-		b.stat(collectors.UnansweredRequests.Name, collectors.UnansweredRequests.Description).
-			instant(thisPeriod, b.total(collectors.UnansweredRequests), units[collectors.UnitRatio]...).
-			instant("missed handovers", b.total(missed)).noValue(noTakeover),
+		b.missedHandovers(),
 		b.multiStat("Human agent responsiveness", "How quickly human agents respond, on average.\n\n"+
 			"- **Handover wait time**: from a request for a human agent until an agent accepts it or sends a message.\n"+
 			"- **Time to first message**: from the first request in a chat until the human agent's first message.",
 			collectors.WaitForOperator).
 			instant("time to first message", b.total(mean(collectors.HandoverFirstResponse)), units[collectors.UnitSeconds]...).
 			noValue(noAccepted),
-	)
-	b.statusLine(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
-		"longest current wait. Users who asked more than an hour ago are not counted, because they have probably "+
-		"left."+endOfRangeNote).
-		instant("users", waiting.Now().Sum().And(inChat())).
-		instant("longest wait", b.of(collectors.HandoverOldestRecentWait).Now().Max().And(inChat()), units[collectors.UnitSeconds]...).
-		noValue(noTakeover).withWidth(5))
-	b.line(chartHeight,
-		b.handoverTrend().watchedBy("BotHandoverFell"),
-		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
-		b.longestWaitChart(),
-		b.bars("Missed handovers over time", "Number of waits for a human agent that ended. A handover is missed if the chat closed before "+
-			"a human agent joined.").
-			series("missed", b.perStep(missed), color(negative)).
-			series("accepted", b.perStep(countAll(collectors.HandoverWait)), color(neutral)).
-			watchedBy("BotHandoverUnanswered").noValue(noTakeover),
 	)
 	b.line(8,
 		b.bars("Handover requests over time", "Number of requests for a human agent, by cause.\n\n"+

@@ -1,7 +1,6 @@
 package dashboards
 
 import (
-	"fmt"
 	"slices"
 	"strings"
 
@@ -13,25 +12,25 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-// Every point of a chart covers one whole step, so no part of the time range is left out, however
+// Every point of a chart of counts covers one whole step, so no part of the time range is left out, however
 // long the range is.
 
 // chartHeight is the height of the first line of charts, which ends with a laptop's first screen.
 const chartHeight = 7
 
-// minStepSample is the fewest events in a step for which a chart draws a ratio. Otherwise a single
-// failed call at night would show as a peak of 100%.
-const minStepSample = 5
+// alertCharts places three or four charts in two lines. They fill the first screen below the status line, so
+// the link of any alert opens with its chart in view.
+func (b *board) alertCharts(charts ...*panel) {
+	b.line(6, charts[:2]...)
+	for _, p := range charts[2:] {
+		options[timeseries.Options](p).Legend.Placement = common.LegendPlacementRight // leaves more height for the lines
+	}
+	b.line(5, charts[2:]...)
+}
 
 // perStep evaluates a KPI over each step of a chart.
 func (b *board) perStep(k collectors.KPI, by ...metric.Label) promql.Expr {
-	return b.chartScope().KPI(k, promql.Interval, "", by...)
-}
-
-func (b *board) chartScope() promql.Scope {
-	s := b.scope
-	s.MinCount = minStepSample
-	return s
+	return b.scope.KPI(k, promql.Interval, "", by...)
 }
 
 // lastInStep returns the last value that a query of gauges had in each step of a chart.
@@ -40,29 +39,6 @@ func lastInStep(e promql.Expr) promql.Expr { return e.Over("last_over_time", pro
 // countTrend charts a count, and its values in the comparison period.
 func (b *board) countTrend(k collectors.KPI) *panel {
 	return b.bars(k.Name+" over time", k.Description).series(lowerFirst(k.Name), b.perStep(k), color(primary)).withComparison(k)
-}
-
-// rateTrend charts a ratio, its values in the comparison period, and its threshold. Faint bars count
-// its numerator, which the argument "part" names. They show how many events are behind a peak, and they
-// remain if there are too few events for a ratio.
-func (b *board) rateTrend(k collectors.KPI, part string) *panel {
-	description := fmt.Sprintf("%s\n\nThe bars count the %s, on the right axis. A step with fewer than %v %s has no rate.",
-		k.Description, part, minStepSample, sampleNoun(k))
-	parts := b.perStep(count(k.Numerator))
-	if k.Optional {
-		description += optionalNote
-		parts = parts.Where(">", 0) // zeros would suggest that the bot reports the signal
-	}
-	p := b.lines(k.Name+" over time", description).set(unit(unitShare)).chart(withoutFill).
-		series("rate", b.perStep(k), color(primary)).
-		withComparison(k).
-		series(part, parts, countBars(second)...).
-		withThresholds(k)
-	if l, ok := b.limitOf(k); ok && k.LowIsBad {
-		// Such a rate is normally high, so an axis from 0 would flatten its changes.
-		p.set(anyMinimum()).chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(0.9 * l.Critical) })
-	}
-	return p
 }
 
 // countBars draws a series as bars on a second axis, in a chart of lines with another unit.
@@ -79,32 +55,6 @@ func countBars(c string) []field {
 		custom("axisSoftMax", 10),
 		custom("thresholdsStyle", common.GraphThresholdsStyleConfig{Mode: common.GraphThresholdsStyleModeOff}),
 	}
-}
-
-// withLongSteps halves the number of steps, for events that occur at most once in a chat. The noise of
-// shorter steps would hide an incident.
-func (p *panel) withLongSteps() *panel {
-	p.MaxDataPoints = new(maxPoints / 2.0)
-	p.Interval = new("15m")
-	return p
-}
-
-// quantileTrend charts the percentile that an alert watches of the durations that k averages, with
-// their median, the comparison period and the threshold.
-func (b *board) quantileTrend(title, what string, k collectors.KPI) *panel {
-	alert := b.alertLimits[k.Name]
-	histogram := k.Numerator.Series[0]
-	histogram.Read = collectors.ReadValue
-	times := b.scope.Series(histogram)
-	name := percentileName(alert.Quantile)
-
-	p := b.lines(title, "Median and "+name+" of "+what+". The alert watches the "+name+"."+estimateNote+comparisonLineNote)
-	scale := p.durationAxis(alert.At)
-	perStep := func(q float64, s promql.Selector) promql.Expr { return scale.apply(quantile(q, s, promql.Interval)) }
-	return p.series(name, perStep(alert.Quantile, times), color(primary)).
-		series("median", perStep(0.5, times), color(second)).
-		series(name+", "+comparedWith, perStep(alert.Quantile, times.Ago(compareOffset)), dashed()...).
-		withScaledThresholds(k, scale)
 }
 
 // axisScale is the size of one unit on a chart's axis, such as 60 for minutes.
@@ -161,7 +111,7 @@ var plainText = strings.NewReplacer("$", "", "{", "", "}", "", "[[", "[").Replac
 // withComparison adds a dashed line with the KPI's values in the comparison period.
 func (p *panel) withComparison(k collectors.KPI) *panel {
 	*p.Description += comparisonLineNote
-	return p.series(comparedWith, p.board.chartScope().KPI(k, promql.Interval, compareOffset), dashed()...)
+	return p.series(comparedWith, p.board.scope.KPI(k, promql.Interval, compareOffset), dashed()...)
 }
 
 // partsOver charts a KPI with one series for each value of a label.

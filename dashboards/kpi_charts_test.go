@@ -35,9 +35,17 @@ func chartLines(t *testing.T, p *Panel, h promtest.History, length time.Duration
 	t.Helper()
 	v, err := p.View(length, end)
 	require.NoError(t, err)
-	first, last := v.Points()
+	return linesInView(t, p, h, v, bots)
+}
+
+func linesInView(t *testing.T, p *Panel, h promtest.History, v View, bots string) map[string][]float64 {
+	t.Helper()
 	lines := map[string][]float64{}
 	for _, q := range p.Queries() {
+		first, last := v.Points()
+		if *q.Instant {
+			first, last = v.End, v.End
+		}
 		for _, s := range h.Over(t, v.Fill(selectBots(q.Expr, bots)), first, last, v.Step) {
 			name := legendLabel.ReplaceAllStringFunc(*q.LegendFormat, func(l string) string { return s.Metric.Get(strings.Trim(l, "{}")) })
 			for _, point := range s.Floats {
@@ -59,6 +67,10 @@ func TestChartsReadEveryStepInFull(t *testing.T) {
 					continue
 				}
 				charts++
+				if strings.Contains(q.Expr, string(smoothing)) {
+					assertWindowsOverlap(t, &p, q.Expr)
+					continue
+				}
 				assert.Contains(t, q.Expr, "["+string(promql.Interval), "%s: %s", d.UID, *p.Title)
 				for _, m := range window.FindAllStringSubmatch(q.Expr, -1) {
 					ranksOrFilters := m[2] != "" || strings.Contains(q.Expr, "bot_exporter_ready")
@@ -68,6 +80,20 @@ func TestChartsReadEveryStepInFull(t *testing.T) {
 		}
 	}
 	require.Greater(t, charts, 50)
+}
+
+// assertWindowsOverlap checks that all windows of a trend's query are longer than its step.
+func assertWindowsOverlap(t *testing.T, p *Panel, expr string) {
+	t.Helper()
+	for _, length := range []time.Duration{time.Hour, day, 5 * day, 7 * day, 30 * day, 90 * day, 365 * day} {
+		v, err := p.View(length, time.Time{})
+		require.NoError(t, err)
+		for _, m := range regexp.MustCompile(`\[(\w+)`).FindAllStringSubmatch(v.Fill(expr), -1) {
+			window, err := time.ParseDuration(m[1])
+			require.NoError(t, err)
+			assert.Greater(t, window, v.Step, "%s in a range of %s", *p.Title, length)
+		}
+	}
 }
 
 func TestEachAlertHasOneChartOnTheFirstScreen(t *testing.T) {
@@ -90,16 +116,15 @@ func TestEachAlertHasOneChartOnTheFirstScreen(t *testing.T) {
 	}
 }
 
-func TestRateChartShowsCountsAtLowVolume(t *testing.T) {
+func TestRateChartShowsAnIncidentAtLowVolume(t *testing.T) {
 	var h promtest.History
 	h.Load(t, time.Minute, `bot_chats_outcome_total{outcome="contained"} `+stairs(24, 1))
 	h.Load(t, time.Minute, `bot_chats_outcome_total{outcome="abandoned"} 0x1229 `+stairs(3, 2))
 	chart := findPanel(t, allDashboards(t), "bot-chats", "Abandonment rate over time")
 
 	lines := chartLines(t, chart, h, day, time.Unix(0, 0).Add(day-time.Minute), ".*")
-	require.NotContains(t, lines, "rate")
-	assert.InDelta(t, 2, slices.Max(lines["abandoned chats"]), 0.2)
-	assert.Zero(t, lines["abandoned chats"][0])
+	assert.InDelta(t, 2.0/3, lines[latestPoint][0], 0.01)
+	assert.Positive(t, slices.Min(lines["rate"]), "the three chats of a calm window are too few for a rate")
 }
 
 // stairs returns the samples of a counter that grows by the given amount in the middle of each hour.

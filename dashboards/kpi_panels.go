@@ -64,14 +64,14 @@ func lowerFirst(name string) string {
 	return name
 }
 
-// quantile estimates a quantile of a histogram over a window. For charts, it drops the NaN results
-// of steps without observations, because Grafana would draw a line across them.
+// quantile estimates a quantile of a histogram over a window.
 func quantile(q float64, s promql.Selector, w promql.Window, by ...metric.Label) promql.Expr {
-	e := s.Buckets().Increase(w).Sum(append([]metric.Label{promql.LE}, by...)...).Quantile(q)
-	if w == promql.Interval {
-		return e.Where(">=", 0)
-	}
-	return e
+	return s.Buckets().Increase(w).Sum(append([]metric.Label{promql.LE}, by...)...).Quantile(q)
+}
+
+// chartQuantile drops the NaN results of windows without observations, because Grafana would draw a line across them.
+func chartQuantile(q float64, s promql.Selector, w promql.Window, by ...metric.Label) promql.Expr {
+	return quantile(q, s, w, by...).Where(">=", 0)
 }
 
 // percentileName returns the display name of a quantile, such as "p95" or "median".

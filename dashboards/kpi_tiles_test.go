@@ -50,8 +50,8 @@ func TestBotThatNeverSentAFallbackHasNoFallbackRate(t *testing.T) {
 	for bot, want := range map[string]map[string]float64{"traced": {}, "fixed": {"Rate": 0}, "shop": {"Rate": 0.1}} {
 		require.InDeltaMapValues(t, want, shownLines(t, b.botChannelTable("", "").kpi("Rate", k), h, end, bot), 1e-9, bot)
 	}
-	require.Empty(t, chartLines(t, &b.rateTrend(k, "fallbacks").Panel, h, 14*day, end, "traced"))
-	require.Len(t, chartLines(t, &b.rateTrend(k, "fallbacks").Panel, h, 14*day, end, "shop"), 2)
+	require.Empty(t, chartLines(t, &b.rateTrend(k).Panel, h, 14*day, end, "traced"))
+	require.Len(t, chartLines(t, &b.rateTrend(k).Panel, h, 14*day, end, "shop"), 2)
 }
 
 func TestSmallSampleShowsItsValueAndSize(t *testing.T) {
@@ -77,7 +77,7 @@ func TestIncompleteEarlierPeriodIsNotCompared(t *testing.T) {
 	} {
 		h, _ := hourlyHistory(t, 15, map[string]float64{c.series: 10})
 		complete := time.Unix(0, 0).Add(time.Duration(c.completeFrom) * day)
-		require.Contains(t, shownLines(t, b.kpi(c.k), h, complete, ".*"), comparedWith, c.k.Name)
+		require.Contains(t, shownLines(t, b.kpi(c.k), h, complete, ".*"), comparedPeriod, c.k.Name)
 		lines := shownLines(t, b.kpi(c.k), h, complete.Add(-6*time.Hour), ".*")
 		require.Contains(t, lines, thisPeriod, c.k.Name)
 		require.Len(t, lines, 1, c.k.Name)

@@ -8,14 +8,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
-const noModelCall, noCost = "No recent data on LLM calls", "No cost data. Send costs or configure a price list."
+const noModelCall, noCost = "No recent data on LLM calls", "Needs costs or a price list"
 
 // providerModel lists the labels that identify a model. Several providers can host the same model.
 var providerModel = []metric.Label{collectors.Provider, collectors.Model}
 
 func llmModule() module {
 	return module{
-		uid: "bot-llm", title: "LLM and tool calls", fill: llmBoard,
+		uid: "bot-llm", title: "LLM and tool calls", fill: llmBoard, breakdown: "By tool and model",
 		description: "Shows the error rate and latency of your bots' LLM calls and tool calls. Also shows the token usage and cost of " +
 			"the LLM calls.",
 		headlines: func(b *board) headlines {
@@ -24,19 +24,19 @@ func llmModule() module {
 	}
 }
 
-// cost shows the cost in each currency and its change. It omits the earlier cost, so that two
-// currencies fit in the tile.
+// cost creates a tile like [board.kpi], with one value for each currency.
 func (b *board) cost() *panel {
 	cost := countAll(collectors.LLMCost)
-	currency := legendOf(collectors.Currency)
-	now := b.total(cost, collectors.Currency)
-	change := now.Per(b.scope.KPI(cost, promql.Range, compareOffset, collectors.Currency)).Sub(promql.Number(1))
-	return b.stat("LLM cost", "Total cost of LLM calls in each currency, and its change since the period selected under \"Compare "+
-		"with\". If \"unpriced calls\" appears, the real cost is higher, because the cost of those calls is unknown.").
-		instant(currency, now, units[collectors.UnitMoney]...).
-		instant(currency+" change", change, unit(unitShare), decimals(0)).
-		instant("unpriced calls", b.total(collectors.UnpricedCalls).Where(">", 0), units[collectors.UnitCount]...).
-		noValue(noCost)
+	p := b.stat("LLM cost", "Total cost of LLM calls in each currency. If the caption counts \"unpriced\" calls, the real cost is "+
+		"higher, because the cost of those calls is unknown."+comparisonValueNote).set(units[collectors.UnitMoney]...)
+	p.tableQuery(thisPeriod, b.total(cost, collectors.Currency))
+	earlier := b.scope.KPI(cost, promql.Range, compareOffset, collectors.Currency)
+	before := p.tableQuery(comparedPeriod, earlier.Func("round", 0.01).Where(">", 0))
+	unpriced := p.tableQuery("unpriced calls", b.total(collectors.UnpricedCalls).Func("round").Where(">", 0))
+	// Grafana converts a missing number to the text "undefined".
+	p.override("byName", before, mapped(numberAs("was $1"), anyTextAs("")))
+	p.override("byName", unpriced, mapped(numberAs("($1 unpriced)"), anyTextAs("")))
+	return p.transform("merge", object{}).withCaption(before, unpriced).noValue(noCost)
 }
 
 func llmBoard(b *board) {
@@ -50,6 +50,11 @@ func llmBoard(b *board) {
 	read := countAll(collectors.LLMInputTokens)
 
 	b.row(rangeRow)
+	b.statusLine()
+	shared := sharedPanelsFor(b)
+	errorRate := b.errorRateChart("Error rate by bot and model", "Percentage of LLM calls that failed, for each bot, provider and model.",
+		collectors.LLMErrorBaseline, providerModel...).noValue("No failed LLM calls")
+	b.alertCharts(slices.Concat([]*panel{errorRate}, ofType(shared, "timeseries"), []*panel{b.monthCostChart(), b.costChart()})...)
 	b.line(tileHeight,
 		b.kpi(collectors.FailedLLMCalls).noValue(noModelCall),
 		b.stat("LLM latency", "The 95th percentile (p95) of LLM call latency.\n\n"+
@@ -62,7 +67,7 @@ func llmBoard(b *board) {
 		b.cost(),
 		b.stat("Cost this month", "Cost of LLM calls in each currency since the start of the calendar month in the exporter's time zone."+
 			endOfRangeNote).
-			instant(legendOf(currency), b.of(collectors.LLMMonthCost).Now().Sum(currency)).withNames().
+			instant(legendOf(currency), b.of(collectors.LLMMonthCost).Now().Sum(currency), color(primary)).withNames().large().
 			set(units[collectors.UnitMoney]...).noValue(noCost),
 		b.stat("Tokens", "Number of input and output tokens that LLM calls used. \"Cached input\" is the percentage of input tokens that "+
 			"were read from the LLM provider's cache. Cached tokens cost less.").
@@ -70,15 +75,10 @@ func llmBoard(b *board) {
 			instant("cached input", b.total(share("", collectors.All(collectors.LLMCacheReadTokens), read.Numerator)),
 				units[collectors.UnitRatio]...).noValue(noModelCall),
 	)
-	b.statusLine()
-	shared := sharedPanelsFor(b)
-	errorRate := b.errorRateChart("Error rate by bot and model", "Percentage of LLM calls that failed, for each bot, provider and model.",
-		collectors.FailedLLMCalls, providerModel...).noValue("No failed LLM calls").withWidth(8)
-	b.line(chartHeight, slices.Concat([]*panel{errorRate}, ofType(shared, "timeseries"), []*panel{b.monthCostChart(), b.costChart()})...)
 	b.line(8,
 		b.errorsChart(),
 		b.lines("LLM latency over time", "The 95th percentile (p95) of LLM call duration, for each provider and model."+estimateNote).
-			series(legendOf(providerModel...), quantile(0.95, b.of(collectors.LLMDuration), promql.Interval, providerModel...)).
+			series(legendOf(providerModel...), chartQuantile(0.95, b.of(collectors.LLMDuration), promql.Interval, providerModel...)).
 			set(unit(unitSeconds)).chart(withoutFill).noValue(noModelCall),
 	)
 	b.line(8,

@@ -1,8 +1,6 @@
 package dashboards
 
 import (
-	"fmt"
-
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
@@ -12,29 +10,29 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// minStepCalls is the fewest calls in a step for which a chart draws an error rate. It is higher than
-// minStepSample, because one of the many lines would always have a high rate by chance.
-const minStepCalls = 10
+// minTrendCalls is the fewest calls in a window for which a chart draws an error rate. It is higher than
+// minTrendSample, because one of the many lines would always have a high rate by chance.
+const minTrendCalls = 10
 
-// errorRateChart charts an error rate, with one line for each bot and each value of the given labels
-// that has had errors. As in rateTrend, bars count the failed calls.
-func (b *board) errorRateChart(title, description string, k collectors.KPI, labels ...metric.Label) *panel {
+// errorRateChart charts the error rate that a baseline learns, with one line for each bot and each value of the
+// given labels that has had errors.
+func (b *board) errorRateChart(title, description string, baseline *collectors.Baseline, labels ...metric.Label) *panel {
+	k := baseline.Measures[0].KPI
 	by := append([]metric.Label{metric.Bot}, labels...)
-	failed := b.scope.Count(k.Numerator, promql.Interval, "", by...)
+	subject := append([]metric.Label{metric.Bot}, baseline.Per...)
+	// These queries read every sample, because the series of an error begins with the outage.
+	failed := b.scope.Count(k.Numerator, smoothing, "", by...)
 	// The failed calls select the providers and models, so the query for all calls needs no such filters.
-	all := b.withoutFilters().Count(k.Denominator, promql.Interval, "", by...)
-	bars := append(countBars(neutral), custom("axisLabel", "failed calls"), custom("hideFrom", common.HideSeriesConfig{Legend: true}))
+	all := b.withoutFilters().Count(k.Denominator, smoothing, "", by...)
 
-	description += fmt.Sprintf("\n\nThe bars count the failed calls, on the right axis. A step with fewer than %v calls has no rate.",
-		minStepCalls)
-	p := b.lines(title, description).set(unit(unitShare)).chart(withoutFill).
-		series(legendOf(by...), failed.Div(all.Where(">=", minStepCalls))).
-		series("failed calls", b.perStep(count(k.Numerator)), bars...).
+	p := b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+usualNote).set(unit(unitShare)).
+		series(legendOf(by...), failed.Div(all.Where(">=", minTrendCalls))).
+		latest(latestPoint+", "+legendOf(by...), failed.Per(all), notInLegend()).
+		series(usualLine+", "+legendOf(subject...), b.usual(baseline, subject...), color(positive), dashes(), notInLegend()).
 		withThresholds(k)
-	p.Interval = new("15m") // with shorter steps, a small bot would rarely have enough calls to one model
 	// The legend names the worst line first, even if its outage has ended.
 	options[timeseries.Options](p).Legend = common.VizLegendOptions{
-		ShowLegend: true, DisplayMode: common.LegendDisplayModeTable, Placement: common.LegendPlacementBottom,
+		ShowLegend: true, DisplayMode: common.LegendDisplayModeTable, Placement: common.LegendPlacementRight,
 		Calcs: []string{"max"}, SortBy: new("Max"), SortDesc: new(true),
 	}
 	return p

@@ -41,11 +41,16 @@ func llmPanels(t *testing.T) []Panel {
 	return boards[slices.IndexFunc(boards, func(d Dashboard) bool { return d.UID == "bot-llm" })].Panels
 }
 
-// latestLLMValues returns the last point of each line in a chart of three hours, keyed by its legend.
+// latestLLMValues returns the last point of each line in a chart, keyed by its legend. It opens the chart
+// like an alert with a window of 15 minutes.
 func latestLLMValues(t *testing.T, title string, data promtest.History) map[string]float64 {
 	t.Helper()
 	values := map[string]float64{}
-	for name, points := range chartLines(t, findPanel(t, allDashboards(t), "bot-llm", title), data, 3*time.Hour, llmHistoryEnd.Add(-time.Second), ".*") {
+	chart := findPanel(t, allDashboards(t), "bot-llm", title)
+	v, err := chart.View(3*time.Hour, llmHistoryEnd.Add(-time.Second))
+	require.NoError(t, err)
+	v.Smoothing = 15 * time.Minute
+	for name, points := range linesInView(t, chart, data, v, ".*") {
 		values[name] = points[len(points)-1]
 	}
 	return values
@@ -60,7 +65,7 @@ func TestLLMDashboardNamesTheFailingProvider(t *testing.T) {
 		llmSeries(calls, 0, 9, outage, "provider", "openai", "model", "m", "error", "503"),
 		llmSeries(calls, 10, 10, outage, "provider", "azure", "model", "m"),
 	}
-	require.InDeltaMapValues(t, map[string]float64{"shop openai m": 0.9, "failed calls": 135}, latestLLMValues(t, llmErrorChart, data), 0.01)
+	require.InDeltaMapValues(t, map[string]float64{"shop openai m": 0.9, latestPoint + ", shop openai m": 0.9}, latestLLMValues(t, llmErrorChart, data), 0.01)
 }
 
 // All calls fail for an hour, at each position within a step of three hours.
@@ -76,9 +81,9 @@ func TestWeekOfLLMErrorsShowsAnOutageOfAnHour(t *testing.T) {
 	}
 }
 
-func TestLLMErrorsOfAQuietBotAreShownAsCounts(t *testing.T) {
+func TestLLMErrorsOfAQuietBotAreShownAsADot(t *testing.T) {
 	data := promtest.History{llmSeries("bot_llm_calls_total", 0, 0.3, time.Hour, "provider", "openai", "model", "m", "error", "503")}
-	require.InDeltaMapValues(t, map[string]float64{"failed calls": 4.5}, latestLLMValues(t, llmErrorChart, data), 0.01)
+	require.InDeltaMapValues(t, map[string]float64{latestPoint + ", shop openai m": 1}, latestLLMValues(t, llmErrorChart, data), 0.01)
 }
 
 func TestMonthToDateCostShowsBudgetsOrElseTheTotal(t *testing.T) {

@@ -12,18 +12,17 @@ import (
 const (
 	minQuestions        = 10 // fewest questions from which the unanswered share is shown
 	unansweredThreshold = 0.25
-	// minAffected is the number of affected events, such as failed calls, from which a rate is shown. The
-	// alerts on usual values need as many, and chance would color the rates of fewer.
-	minAffected = 5
+	// rateWindow is long enough to give a small bot a reliable sample. The columns for outages use recentWindow.
+	rateWindow promql.Window = "3h"
 	// nearThreshold is the fraction of its threshold from which a value gets the warning color. An alert
 	// keeps firing for a while after its value has dipped below the threshold.
 	nearThreshold = 0.8
 )
 
-// botTable shows the last hour of each bot and channel, with the statistics that the alerts test.
+// botTable shows the last hours of each bot and channel, with the statistics that the alerts test.
 func (b *board) botTable() *panel {
-	p := b.table("Bots and channels in the last hour", "Status of each bot and channel in the last hour of the selected time range. "+
-		"Rows with firing alerts come first.\n\n"+
+	p := b.table("Bots and channels in the last hours", "Status of each bot and channel. User messages, unanswered questions and "+
+		"LLM errors cover the last hour, and the other columns the last 3 hours. Rows with firing alerts come first.\n\n"+
 		"- **Unanswered**: percentage of questions that neither the bot nor a human agent has answered. Consecutive messages from a user "+
 		"count as one question.\n"+
 		"- **Fallback rate**: percentage of bot messages saying that the bot did not understand.\n"+
@@ -32,7 +31,7 @@ func (b *board) botTable() *panel {
 		"- **Handover wait**: percentile of the wait for a human agent.\n"+
 		"- **LLM error rate**: percentage of LLM calls that failed.\n\n"+
 		"A value is yellow if it is near its alert's fixed threshold, and orange above it. Alerts also fire on values that are unusual "+
-		fmt.Sprintf("for a bot. \"Few\" means fewer than %v such events, and a dash means too few questions or waits.\n\n", minAffected)+
+		fmt.Sprintf("for a bot. A dash means too few events, which is fewer than %v for most rates.\n\n", minSampleSize)+
 		"Click a value to see the last 3 hours of that bot and channel.").
 		key("Bot", metric.Bot, minWidth(110), dashboardLink("bot-chats")).key("Channel", metric.Channel, minWidth(84))
 
@@ -49,13 +48,13 @@ func (b *board) botTable() *panel {
 		append(upperLimit(unansweredThreshold).fields(), unit(unitShare), coloredText(), dashboardLink("bot-chats"))...)
 
 	// KPIs are looked up by name because their modules may be removed.
-	p.statusColumn("Fallback rate", collectors.FallbackRate.Name)
-	p.statusColumn("Abandonment rate", collectors.AbandonedChats.Name)
-	p.statusColumn("Handover rate", "Chat handover rate")
-	p.statusColumn("Handover wait", "Average handover wait time")
-	p.statusColumn("LLM error rate", "LLM error rate")
+	p.statusColumn("Fallback rate", collectors.FallbackRate.Name, rateWindow)
+	p.statusColumn("Abandonment rate", collectors.AbandonedChats.Name, rateWindow)
+	p.statusColumn("Handover rate", "Chat handover rate", rateWindow)
+	p.statusColumn("Handover wait", "Average handover wait time", rateWindow)
+	p.statusColumn("LLM error rate", "LLM error rate", recentWindow)
 	return p.sortBy("Alerts", messages).noValue("No bots found. Either Prometheus is not scraping the exporter, or no bot is sending " +
-		"events. Click \"" + noDataLinkTitle + "\" above for help.")
+		"events. Click \"" + noDataLinkTitle + "\" above for help.").atPresent()
 }
 
 // lastHour returns a count for each bot and channel.
@@ -65,7 +64,7 @@ func (b *board) lastHour(c collectors.Count) promql.Expr {
 
 // statusColumn adds a column for the named rate, or for the percentile that an alert watches of the
 // named average. It adds nothing if the KPI's module was removed.
-func (p *panel) statusColumn(title, name string) {
+func (p *panel) statusColumn(title, name string, w promql.Window) {
 	k, uid := findKPI(name)
 	if uid == "" {
 		return
@@ -80,12 +79,15 @@ func (p *panel) statusColumn(title, name string) {
 
 	if k.Unit == collectors.UnitSeconds {
 		q := b.alertLimits[k.Name].Quantile
-		wait := quantile(q, b.of(k.Numerator.Series[0].Metric), recentWindow, botChannel...)
-		p.column(fmt.Sprintf("%s, %s", title, percentileName(q)), wait.And(b.lastHour(k.Denominator).Where(">=", l.minCount)), fields...)
+		wait := quantile(q, b.of(k.Numerator.Series[0].Metric), w, botChannel...)
+		enough := b.scope.Count(k.Denominator, w, "", botChannel...).Where(">=", l.minCount)
+		p.column(fmt.Sprintf("%s, %s", title, percentileName(q)), wait.And(enough), fields...)
 		return
 	}
-	rate := b.lastHour(k.Numerator).Where(">=", minAffected).Div(b.lastHour(k.Denominator))
-	p.column(title, rate, append(fields, decimals(0), mapped(ifNull("few", neutral)))...)
+	// A minimum for the numerator would show a small bot's rate only in its bad hours.
+	reliable := b.scope
+	reliable.MinCount = minSampleSize
+	p.column(title, reliable.KPI(k, w, "", botChannel...), append(fields, decimals(0))...)
 }
 
 // dashboardLink links a cell to the last hours of a dashboard, filtered to the row's bot and channel.

@@ -21,7 +21,7 @@ func overviewPanel(t *testing.T, all []Dashboard, titlePrefix string) Panel {
 	return panels[i]
 }
 
-func TestOverviewShowsKPIsAlertsAndWorstBotsOnTheFirstScreen(t *testing.T) {
+func TestOverviewShowsKPIsAlertsAndTwoTrendsOnTheFirstScreen(t *testing.T) {
 	withMoneySaved := Defaults()
 	withMoneySaved.Value.Amount = 4
 	for name, cfg := range map[string]Config{"default": Defaults(), "with money saved": withMoneySaved} {
@@ -31,8 +31,10 @@ func TestOverviewShowsKPIsAlertsAndWorstBotsOnTheFirstScreen(t *testing.T) {
 			assert.EqualValues(t, 1, overviewPanel(t, all, "Containment rate").GridPos.Y)
 			alerts := overviewPanel(t, all, "Firing alerts").GridPos
 			assert.LessOrEqual(t, int(alerts.Y+alerts.H), firstScreenLines)
-			const titleHeaderAndThreeRows = 5
-			assert.LessOrEqual(t, int(overviewPanel(t, all, "Bots and channels").GridPos.Y)+titleHeaderAndThreeRows, firstScreenLines)
+			for i, title := range []string{"Chat handover rate over time", "CSAT score over time"} {
+				want := dashboard.GridPos{X: 12 * uint32(i), Y: firstScreenLines - chartHeight, W: 12, H: chartHeight}
+				assert.Equal(t, want, *overviewPanel(t, all, title).GridPos, title)
+			}
 		})
 	}
 }

@@ -103,8 +103,9 @@ func (b *board) breakdown(title, description string) *panel {
 
 // table creates a table panel.
 func (b *board) table(title, description string) *panel {
-	return b.panel(title, description, table.NewPanelBuilder().MinWidth(64).
-		Footer(common.NewTableFooterOptionsBuilder().Reducer([]string{"sum"})), color(plain))
+	p := b.panel(title, description, table.NewPanelBuilder().MinWidth(64), color(plain))
+	options[table.Options](p).Footer = nil
+	return p
 }
 
 // maxPoints is the approximate number of steps in a chart. Grafana rounds the step to 30 minutes for

@@ -132,7 +132,9 @@ func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	require.NoError(t, err)
 	for _, d := range list {
 		for _, v := range d.Classic.Templating.List {
-			if v.Type == dashboard.VariableTypeQuery {
+			if v.Name == variableName(compareOffset) {
+				require.Empty(t, selectors(t, compareQuery(t, day)), "the variable must not read any series")
+			} else if v.Type == dashboard.VariableTypeQuery {
 				require.Contains(t, *v.Query.String, `{namespace="bots"`, v.Name)
 			}
 		}

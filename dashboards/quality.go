@@ -2,7 +2,6 @@ package dashboards
 
 import (
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 )
 
 func qualityModule() module {
@@ -17,6 +16,7 @@ func qualityBoard(b *board) {
 	side := collectors.GuardrailChecks.Label("source")
 	judge := collectors.EvaluationEvaluator
 	judgment := collectors.EvaluationLabel
+	evaluator := legendOf(collectors.Evaluator)
 	v := b.cfg.Verified
 	all := collectors.AllEvaluations
 	looked := all.Numerator.Is(judge.Name, v.Evaluator)
@@ -40,12 +40,12 @@ func qualityBoard(b *board) {
 			settled, collectors.Containment).noValue(noEvaluation).withWidth(6),
 	)
 	b.line(chartHeight,
-		b.rateTrend(collectors.BlockedChecks, "blocked messages").noValue(noCheck),
-		b.lines("Average evaluation score", collectors.ScoreByEvaluator.Description+comparisonLineNote).
-			partsOver(collectors.AverageGrade, collectors.Evaluator).
-			series(legendOf(collectors.Evaluator)+", "+comparedWith,
-				b.chartScope().KPI(collectors.AverageGrade, promql.Interval, compareOffset, collectors.Evaluator), dashed()...).
-			set(unit(unitPlain), axisMax(1)).chart(withoutFill).withLongSteps().watchedBy("BotEvaluationScoreDropped").
+		b.rateTrend(collectors.BlockedChecks).noValue(noCheck),
+		b.trend("Average evaluation score", collectors.ScoreByEvaluator.Description+trailingNote+comparisonLineNote).
+			series(evaluator, b.trailing(collectors.AverageGrade, "", collectors.Evaluator)).
+			latest(latestPoint+", "+evaluator, b.scope.KPI(collectors.AverageGrade, smoothing, "", collectors.Evaluator), notInLegend()).
+			series(evaluator+", "+comparedWith, b.trailing(collectors.AverageGrade, compareOffset, collectors.Evaluator), faint()...).
+			set(unit(unitPlain), axisMax(1)).watchedBy("BotEvaluationScoreDropped").
 			noValue("No scores, or too few to chart"),
 	)
 	b.line(10,

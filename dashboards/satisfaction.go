@@ -1,9 +1,6 @@
 package dashboards
 
 import (
-	"fmt"
-
-	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -12,7 +9,7 @@ import (
 // Texts for panels without data. Ratings can be missing for two reasons, and noVote mentions both.
 // Either no user gave a rating, or the time range starts before the upgrade that added the gauges of
 // ratings.
-const noVote, noSurvey = "No ratings, or incomplete data for this range", "No recent data on surveys"
+const noVote, noSurvey = "No ratings, or partial data", "No recent data on surveys"
 
 var scores = []labelStyle{
 	{"1", "1 – very unsatisfied", negative}, {"2", "2", warning}, {"3", "3", neutral}, {"4", "4", primary},
@@ -25,23 +22,17 @@ func satisfactionModule() module {
 		description: "Shows the customer satisfaction (CSAT) ratings that users give at the end of a chat, from 1 (very unsatisfied) to 5 " +
 			"(very satisfied). If a user changes a rating, only the latest rating is counted.",
 		headlines: func(b *board) headlines {
-			return headlines{numbers: []*panel{b.kpi(collectors.AverageScore).noValue(noVote)}, trends: []*panel{b.csatTrend()}}
+			return headlines{numbers: []*panel{b.kpi(collectors.AverageScore).noValue(noVote)}, trends: []*panel{b.csatTrend()}, leads: true}
 		},
 	}
 }
 
-// csatTrend charts the first rating of each chat, as the alerts do. Counts would say nothing about the
-// score, so the average of a step with few ratings is drawn as a gray point.
+// csatTrend charts the first rating of each chat, as the alerts do.
 func (b *board) csatTrend() *panel {
-	k := collectors.AverageFirstScore
-	few := b.perStep(count(k.Denominator)).Where(">", 0).Where("<", minStepSample)
-	return b.lines("CSAT score over time", fmt.Sprintf("Average of the first customer satisfaction (CSAT) rating of each chat, from 1 to 5. "+
-		"A gray point is the average of fewer than %v ratings.", minStepSample)).
-		series("CSAT score", b.perStep(k), color(primary)).
-		withComparison(k).
-		series(fmt.Sprintf("under %v ratings", minStepSample), b.perStep(count(k.Numerator)).Div(few),
-			color(neutral), custom("drawStyle", common.GraphDrawStylePoints), custom("pointSize", 6)).
-		withThresholds(collectors.AverageScore).withLongSteps().set(unit(unitPlain), anyMinimum(), axisMax(5)).chart(withoutFill).
+	const description = "Average of the first customer satisfaction (CSAT) rating of each chat, from 1 to 5."
+	return b.kpiTrend("CSAT score over time", description, "CSAT score", collectors.AverageFirstScore).
+		withUsual(b.usual(collectors.CSATBaseline)).
+		withThresholds(collectors.AverageScore).set(unit(unitPlain), anyMinimum(), axisMax(5)).
 		chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(3.0) }).noValue(noVote) // an axis from 1 would flatten a drop
 }
 
@@ -65,8 +56,8 @@ func satisfactionBoard(b *board) {
 	)
 	b.statusLine()
 	b.line(chartHeight,
-		b.csatTrend(),
-		b.rateTrend(collectors.ResponseRate, "answered surveys").withLongSteps().noValue(noSurvey),
+		b.linkToBreakdowns(b.csatTrend()),
+		b.rateTrend(collectors.ResponseRate).noValue(noSurvey),
 	)
 	b.line(9,
 		b.ratingsByScore().withWidth(8),

@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -10,7 +11,7 @@ import (
 
 func segmentsModule() module {
 	return module{
-		uid: "bot-segments", title: "Segments", fill: segmentsBoard,
+		uid: "bot-segments", title: "Segments", fill: segmentsBoard, breakdown: "By segment",
 		description: "Compares the segments that your bots report, such as customers, plans or regions. A chat is counted when it " +
 			"closes, under the first segment in its events.",
 		headlines: func(*board) headlines { return headlines{explains: collectors.Containment.Name} },
@@ -23,8 +24,23 @@ func segmentsBoard(b *board) {
 
 	b.row(rangeRow)
 	b.statusLine()
-	outcomes := b.outcomesChart(chats, "segments").watchedBy("BotSegmentUnhealthy").noValue("No segments")
-	b.line(11, b.segmentTable(chats).withWidth(17), outcomes)
+	b.line(6, b.segmentTrend(chats), b.outcomesChart(chats, "segments").noValue("No segments"))
+	b.line(11, b.segmentTable(chats))
+}
+
+// segmentTrend charts the two rates that the alert on segments watches.
+func (b *board) segmentTrend(chats outcomeCounts) *panel {
+	outcome := legendOf(outcomeLabel)
+	rates := func(w promql.Window, minChats float64) promql.Expr {
+		engaged := b.scope.Count(chats.engaged(), w, "").Where(">=", minChats)
+		return b.scope.Count(chats.lost(), w, "", outcomeLabel).DivIgnoring(outcomeLabel, engaged)
+	}
+	return b.trend("Escalation and abandonment rates", "Percentage of the engaged chats of the selected segments that were escalated or "+
+		"abandoned."+trailingNote+usualNote).set(unit(unitShare)).
+		series(outcome, rates(b.trailingWindow(), minTrendSample), color(second)).override("byName", "abandoned", color(negative)).
+		latest(latestPoint+", "+outcome, rates(smoothing, 1), notInLegend()).
+		series(usualLine+", "+outcome, b.usual(collectors.SegmentBaseline, outcomeLabel), color(positive), dashes()).
+		watchedBy("BotSegmentUnhealthy").noValue("No segments, or no such chats")
 }
 
 // segmentRank is the title of the column by which the segments are sorted.
@@ -62,22 +78,27 @@ func (b *board) segmentTable(chats outcomeCounts) *panel {
 			"each chat, or the attribute bot.segment on a span.")
 }
 
+// unrankedSize replaces the size of a small segment, because [panel.calculate] needs a value in every row.
+// The rank is then almost 0, which sorts last and is displayed as a dash.
+const unrankedSize = 1e15
+
 // segmentRankColumn adds the Bayesian average of each segment's share of escalated and abandoned chats.
 // It is colored by the thresholds of the containment rate.
 func (p *panel) segmentRankColumn(chats outcomeCounts) *panel {
 	b := p.board
 	segment := collectors.Segment
 	prior := promql.Number(collectors.RankingPrior)
-	none := promql.Number(0).Mul(b.of(collectors.SegmentChats).Now().Sum(segment))
+	everyRow := b.of(collectors.SegmentChats).AnyWithLabel(segment, promql.Range)
 	engaged := b.total(count(chats.engaged()), segment).Where(">=", collectors.MinRankedSample)
 	average := b.withoutFilters().KPI(share("", chats.lost(), chats.engaged()), promql.Range, "")
 
-	lost := p.hiddenQuery("not contained", b.total(count(chats.lost()), segment).Or(none))
-	size := p.hiddenQuery("engaged and added chats", engaged.Add(prior))
+	lost := p.hiddenQuery("not contained", b.total(count(chats.lost()), segment).Or(promql.Number(0).Mul(everyRow)))
+	size := p.hiddenQuery("engaged and added chats", engaged.Add(prior).Or(promql.Number(unrankedSize).Mul(everyRow)))
 	// This result has no segment label, so Grafana's merge adds it to every row.
 	added := p.hiddenQuery("added chats, not contained", prior.Mul(average))
 
-	fields := slices.Clone(units[collectors.UnitRatio])
+	unranked := rangeMapping(math.SmallestNonzeroFloat64, 100/unrankedSize, "–")
+	fields := append(slices.Clone(units[collectors.UnitRatio]), mapped(unranked, ifNull("–", neutral)))
 	if l, ok := b.limitOf(collectors.Containment); ok {
 		fields = slices.Concat(fields, limit{Limit: Limit{1 - l.Warning, 1 - l.Critical}}.fields(), []field{coloredText()})
 	}

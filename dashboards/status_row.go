@@ -4,9 +4,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
-	"github.com/grafana/grafana-foundation-sdk/go/table"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
@@ -26,16 +24,11 @@ func (b *board) statusLine(extra ...*panel) {
 	if b.UID != healthUID {
 		age.link("Exporter health", healthUID)
 	}
-	// Each pair of heights shows whole rows: two on a module's dashboard, and three on the overview.
-	height := uint32(tileHeight)
-	rowHeight := common.TableCellHeightLg
+	panels := slices.Concat([]*panel{b.alertList()}, extra, []*panel{age})
 	if b.UID == overviewUID {
-		height = tileHeight + 1
-		rowHeight = common.TableCellHeightMd
+		panels = slices.Insert(panels, 0, b.alertCount().withWidth(4))
 	}
-	list := b.alertList()
-	options[table.Options](list).CellHeight = &rowHeight
-	b.line(height, slices.Concat([]*panel{list}, extra, []*panel{age})...)
+	b.line(tileHeight, panels...)
 }
 
 // dataAge shows how long ago a ready exporter was last scraped. During the first day after
@@ -53,7 +46,7 @@ func (b *board) dataAge() *panel {
 		*p.Description += " During the first day after installation, \"history\" shows how far back the data goes."
 	}
 	return p.set(append(thresholds(positive, thresholdStep{150, warning}, thresholdStep{300, negative}), unit(unitSeconds), decimals(0))...).
-		set(mapped(backfilledMapping)).noValue("No exporter ready in the last 24 h").noValueIsBad()
+		set(mapped(backfilledMapping)).noValue("No exporter ready in the last 24 h").noValueIsBad().atPresent()
 }
 
 // backfilled returns a query whose value is -1 if any KPI series exist. Panels fall back to it when

@@ -87,7 +87,8 @@ func (p *panel) tableQuery(name string, e promql.Expr) string {
 }
 
 // calculate adds a field that Grafana calculates from two others, and returns its name. Use it only if
-// a single query would be too long to read.
+// a single query would be too long to read. Both operands must have a value in every row, because the
+// result is otherwise NaN, with which Grafana 12.2 and later cannot sort the table.
 func (p *panel) calculate(name, left, operator, right string) string {
 	p.calc = append(p.calc, binaryOptions(name, left, operator, right))
 	p.hidden = append(p.hidden, name)

@@ -12,7 +12,7 @@ func toolsModule() module {
 	return module{sharedPanels: map[string]func(*board) []*panel{"bot-llm": func(b *board) []*panel {
 		return []*panel{
 			b.errorRateChart("Tool error rate (all models)", "Percentage of tool calls that failed, for each bot and tool."+unfiltered,
-				collectors.FailedCallsOfTools, collectors.Tool).noValue("No failed tool calls"),
+				collectors.ToolErrorBaseline, collectors.Tool).noValue("No failed tool calls"),
 			b.table("Tools", "Number of calls, error rate and latency for each tool, such as an API or a knowledge base."+unfiltered).
 				key("Tool", collectors.Tool, append(freeFormColumn(), minWidth(120))...).
 				callColumns(collectors.FailedCallsOfTools).

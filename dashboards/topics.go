@@ -7,7 +7,7 @@ import (
 
 func topicsModule() module {
 	return module{
-		uid: "bot-topics", title: "Topics", fill: topicsBoard,
+		uid: "bot-topics", title: "Topics", fill: topicsBoard, breakdown: "By topic",
 		description: "Shows which topics users chat about, and how those chats end. A chat is counted when it closes. If it had " +
 			"several topics, only the last topic counts.",
 		headlines: func(*board) headlines { return headlines{explains: collectors.Containment.Name} },
@@ -27,21 +27,22 @@ func topicsBoard(b *board) {
 	)
 }
 
-// topicTable lists the topics, ordered by how much they lower the containment rate.
+// topicTable lists the topics with engaged chats, ordered by how much they lower the containment rate.
 func (b *board) topicTable(chats outcomeCounts) *panel {
 	const impact = "Containment lost"
 	topic := collectors.Topic
+	engaged := b.total(count(chats.engaged()), topic).Where(">", 0)
 	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
-		"message or the chat was escalated to a human agent.\n\n"+outcomeRatesNote+
+		"message or the chat was escalated to a human agent. Topics without engaged chats are omitted.\n\n"+outcomeRatesNote+
 		"- **"+impact+"**: by how many percentage points the containment rate of all topics would rise if this topic did as well as "+
 		"the average. It is negative for a topic that does better.").
 		key("Topic", topic, append(freeFormColumn(), minWidth(140))...).
-		column("Chats", b.total(count(chats.all), topic).Where(">", 0), bar(primary)...).
+		column("Chats", b.total(count(chats.all), topic).And(engaged), bar(primary)...).
 		outcomeRateColumns(chats)
 
 	all := b.withoutFilters()
 	notContained := share("", chats.lost(), chats.engaged())
-	weight := inPercent(b.total(count(chats.engaged()), topic).Per(all.Count(chats.engaged(), promql.Range, "")))
+	weight := inPercent(engaged.Per(all.Count(chats.engaged(), promql.Range, "")))
 	own := p.hiddenQuery("not contained", b.total(notContained, topic))
 	size := p.hiddenQuery("percentage of all engaged chats", weight)
 	// This result has no topic label and comes last, so Grafana's merge adds it to every row.

@@ -21,15 +21,19 @@ func usersModule() module {
 }
 
 func usersBoard(b *board) {
+	firstTime := collectors.FirstTimeUsers
+
 	b.row(rangeRow)
 	b.line(7, append(append([]*panel{
 		b.stat("Unique users", "Number of unique users in the last 24 hours, 7 days and 30 days. The periods overlap, so do not add "+
 			"the numbers up."+endOfRangeNote).
 			instant("last {{"+collectors.Window.Name+"}}", b.of(collectors.UsersActive).Now().Sum(collectors.Window).Func("sort")).noValue(noUser),
 	}, sharedPanelsFor(b)...),
+		b.stat(firstTime.Name, "Number of users who interacted with a bot for the first time in the selected time range.").
+			instant("in the selected time range", b.total(firstTime)).withNames().noValue(noUser).withWidth(4),
 		b.bars("New users over time", "Number of users who interacted with a bot for the first time.").
-			series("new users", b.perStep(collectors.FirstTimeUsers), color(primary)).withComparison(collectors.FirstTimeUsers).
-			noValue("No recent data on new users").withWidth(12))...)
+			series("new users", b.perStep(firstTime), color(primary)).withComparison(firstTime).
+			noValue("No recent data on new users").withWidth(8))...)
 	// These are tables, because a bar gauge hides the label of a single bar.
 	by := func(title, column, what string, l metric.Label) *panel {
 		return b.table(title+userWindowSuffix, "Number of unique users by "+what+"."+rollingWindowNote).key(column, l, mapped(otherMapping())).
@@ -38,11 +42,16 @@ func usersBoard(b *board) {
 	b.line(12,
 		by("Devices", "Device", "device", collectors.Device).withWidth(6),
 		by("Browsers", "Browser", "browser", collectors.Browser).withWidth(6),
-		b.botChannelTable("Bots and channels"+userWindowSuffix,
-			"Users for each bot and channel.\n\n"+
-				"- **Unique users**: covers the last 1, 7 or 30 days (see \"User window\").\n"+
-				"- **First-time users**: covers the selected time range.").
-			kpi("Unique users", collectors.UniqueUsers, bar(primary)...).
-			kpi("First-time users", collectors.FirstTimeUsers).sortBy("Unique users").noValue(noUser),
+		b.userTable(),
 	)
+}
+
+func (b *board) userTable() *panel {
+	p := b.botChannelTable("Bots and channels"+userWindowSuffix,
+		"Unique users for each bot and channel. New users were first seen during the period in the title."+rollingWindowNote).
+		kpi("Unique users", collectors.UniqueUsers, bar(primary)...)
+	if k, uid := findKPI("New users"); uid != "" { // the KPI's module may have been removed
+		p.kpi(k.Name, k)
+	}
+	return p.sortBy("Unique users").noValue(noUser)
 }

@@ -13,11 +13,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
-// Dashboard variables that hold durations: the rolling window for unique users, and the offset of
-// the comparison period.
+// Dashboard variables that hold durations: the rolling window for unique users, the offset of
+// the comparison period, and the trailing window of trends.
 const (
 	userWindow    promql.Window = "$window"
 	compareOffset promql.Window = "$compare"
+	smoothing     promql.Window = "$smoothing"
 )
 
 // Texts for panel titles and legends.
@@ -91,44 +92,45 @@ func (b *board) labelValuesVariable(name string, l metric.Label, def *metric.Def
 	if len(matchers) > 0 {
 		series += "{" + strings.Join(matchers, ",") + "}"
 	}
-	query := fmt.Sprintf("label_values(%s, %s)", series, l.Name)
+	return queryVariable(name, fmt.Sprintf("label_values(%s, %s)", series, l.Name))
+}
+
+func queryVariable(name, query string) dashboard.VariableModel {
 	return dashboard.VariableModel{
-		Type: dashboard.VariableTypeQuery, Name: name, Datasource: &promDatasource, Query: stringQuery(query), Definition: &query,
+		Type: dashboard.VariableTypeQuery, Name: name, Datasource: &promDatasource, Query: stringQuery(query),
 		Refresh: new(dashboard.VariableRefreshOnTimeRangeChanged), Sort: new(dashboard.VariableSortAlphabeticalCaseInsensitiveAsc),
 	}
 }
 
-// addCustomVariables adds the two dashboard variables with fixed options: the rolling window for
-// unique users, and the comparison period. They are added even if no panel uses them, so that links
-// pass them on to other dashboards, but they are then hidden.
-func (b *board) addCustomVariables() {
-	var windows []string
-	for _, w := range collectors.Window.Values {
-		windows = append(windows, w, w)
-	}
-	b.addCustomVariable(userWindow, "User window", 1, windows...)
-	b.addCustomVariable(compareOffset, "Compare with", 1, "previous period", string(promql.Range), "last week", "7d")
-}
+func variableName(w promql.Window) string { return strings.TrimPrefix(string(w), "$") }
 
-// addCustomVariable adds a dashboard variable with fixed options, which are given as alternating
-// texts and values. The parameter "selected" is the index of the default option.
-func (b *board) addCustomVariable(variable promql.Window, label string, selected int, pairs ...string) {
-	v := dashboard.VariableModel{Type: dashboard.VariableTypeCustom, Name: string(variable[1:]), Label: &label}
-	var query []string
-	for i := 0; i < len(pairs); i += 2 {
-		query = append(query, pairs[i]+" : "+pairs[i+1])
-		o := option(pairs[i], pairs[i+1])
-		*o.Selected = i/2 == selected
-		if *o.Selected {
-			v.Current = o
-		}
+// addUserWindowVariable adds the variable for the rolling window of unique users.
+func (b *board) addUserWindowVariable() {
+	windows := collectors.Window.Values
+	v := dashboard.VariableModel{
+		Type: dashboard.VariableTypeCustom, Name: variableName(userWindow), Label: new("User window"),
+		Query: stringQuery(strings.Join(windows, ",")), Current: option(string(week), string(week)),
+	}
+	for _, w := range windows {
+		o := option(w, w)
+		*o.Selected = w == string(week)
 		v.Options = append(v.Options, *o)
 	}
-	v.Query = stringQuery(strings.Join(query, ", "))
-	if used := b.queries.String(); !strings.Contains(used, "$"+v.Name) && !strings.Contains(used, "${"+v.Name) {
+	b.addOptionalVariable(v)
+}
+
+// addOptionalVariable adds a variable, and hides it if no panel uses it. Links still pass it on to other dashboards.
+func (b *board) addOptionalVariable(v dashboard.VariableModel) {
+	if !b.uses(v.Name) {
 		v.Hide = new(dashboard.VariableHideHideVariable)
 	}
 	b.addVariable(v)
+}
+
+// uses reports whether a query or a legend refers to the variable.
+func (b *board) uses(variable string) bool {
+	text := b.queries.String()
+	return strings.Contains(text, "$"+variable) || strings.Contains(text, "${"+variable)
 }
 
 // linkTo returns a data link. If variables are given, the link passes them and the time range to
@@ -164,6 +166,22 @@ func linked(to ...v2.DataLink) field {
 // link links the panel to another dashboard and passes on all variables.
 func (p *panel) link(title, uid string) *panel {
 	return p.set(linked(linkTo(title, "/d/"+uid, "${__all_variables}")))
+}
+
+// linkToBreakdowns links the dashboard and its main chart to the dashboards that show which part of a bot has a
+// problem. The links keep the bot and the time range.
+func (b *board) linkToBreakdowns(chart *panel) *panel {
+	for _, m := range modules() {
+		if m.breakdown == "" {
+			continue
+		}
+		chart.link(m.breakdown, m.uid)
+		b.Classic.Links = append(b.Classic.Links, dashboard.DashboardLink{
+			Title: m.breakdown, Type: dashboard.DashboardLinkTypeLink, Icon: "dashboard", Tags: []string{}, Url: new("/d/" + m.uid),
+			IncludeVars: true, KeepTime: true,
+		})
+	}
+	return chart
 }
 
 // rowVariables holds the URL parameters that select a table row's bot and channel. The names are

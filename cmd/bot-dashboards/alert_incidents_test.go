@@ -33,6 +33,8 @@ type incident struct {
 const (
 	thresholdLine = "threshold"
 	lastWeekLine  = "last week"
+	usualLine     = "usual"
+	latestDot     = "last $smoothing"
 	zeroLine      = "zero"
 	ownStart      = "its own first point"
 )
@@ -102,8 +104,8 @@ func unusualIncidents() (list []incident) {
 		for _, i := range unusualIn(window) {
 			i.variant = model.Duration(window).String()
 			i.length = cmp.Or(i.length, window*9/10)
-			i.value = cmp.Or(i.value, "rate")
-			i.reference = cmp.Or(i.reference, lastWeekLine)
+			i.value = strings.ReplaceAll(cmp.Or(i.value, "rate"), "BOT", i.bot())
+			i.reference = strings.ReplaceAll(cmp.Or(i.reference, usualLine), "BOT", i.bot())
 			list = append(list, i)
 		}
 	}
@@ -111,6 +113,7 @@ func unusualIncidents() (list []incident) {
 }
 
 // unusualIn returns incidents whose variance is so high that it takes about the given window to prove them.
+// In the name of a line, BOT stands for the incident's bot.
 func unusualIn(window time.Duration) []incident {
 	n, few := 300/window.Hours(), 8/window.Hours() // events per hour
 	// A rate rises from 3% to 19%, which is below all fixed thresholds.
@@ -124,6 +127,7 @@ func unusualIn(window time.Duration) []incident {
 		return append(baselineCounters(labels, few, 0, 1, 0.02), growth{good, few, 0}, growth{bad, 0, few})
 	}
 	segment := segmentIncident("learned", window*3/5, n)
+	segment.reference = usualLine + ", abandoned"
 	segment.series = append(segment.series, baselineCounters(`kpi="segment_outcome",segment="acme & co",outcome="abandoned"`, n, 0.07, 0.3, 0.03)...)
 	return []incident{
 		{rule: "BotHandoverRateHigh learned", series: rise(`kpi="handover"`, steady(startedChats, n), bad(handoverChats))},
@@ -134,8 +138,8 @@ func unusualIn(window time.Duration) []incident {
 			good(`bot_feedback_ratings{rating="positive"}`), bad(`bot_feedback_ratings{rating="negative"}`))},
 		{rule: "BotCSATDropped learned", value: "CSAT score", below: true,
 			series: append(baselineCounters(`kpi="csat"`, n, 4.2, 2.8, 14), steady(csatRatings, n), growth{csatPoints, 4.2 * n, 2.8 * n})},
-		{rule: "BotModelErrorsHigh learned", value: "failed calls", reference: ownStart, series: failure(`kpi="llm_errors"`, goodLLMCalls, badLLMCalls)},
-		{rule: "BotToolErrorsHigh learned", value: "failed calls", reference: ownStart, series: failure(`kpi="tool_errors",tool="search"`, goodToolCalls, badToolCalls)},
+		{rule: "BotModelErrorsHigh learned", value: latestDot + ", BOT openai gpt-5", reference: "usual, BOT", series: failure(`kpi="llm_errors"`, goodLLMCalls, badLLMCalls)},
+		{rule: "BotToolErrorsHigh learned", value: latestDot + ", BOT search", reference: "usual, BOT search", series: failure(`kpi="tool_errors",tool="search"`, goodToolCalls, badToolCalls)},
 		segment,
 	}
 }
@@ -155,7 +159,7 @@ func segmentIncident(window string, length time.Duration, chats float64) inciden
 // the rule to fire, so a chart that omits the latest minutes does not show them.
 var incidents = append(unusualIncidents(), []incident{
 	{rule: "BotHandoverRateHigh fixed", variant: "1h", value: "rate", reference: thresholdLine, length: 40 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
-	{rule: "BotHandoverRateHigh fixed", variant: "1d", value: "handovers", reference: ownStart, length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
+	{rule: "BotHandoverRateHigh fixed", variant: "1d", value: latestDot, reference: thresholdLine, length: 12 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
 	{rule: "BotHandoverFell learned", value: "rate", reference: lastWeekLine, length: 3 * time.Hour, below: true,
 		series: append(baselineCounters(`kpi="handover"`, 200, 0.12, 0, 0.1), steady(startedChats, 200), growth{handoverChats, 24, 0})},
 	{rule: "BotHandoverWaitLong", value: "p75", reference: thresholdLine, length: 35 * time.Minute, series: slowdown("bot_handover_wait_seconds", "", 30, "300.0", "600.0")},
@@ -193,7 +197,7 @@ var incidents = append(unusualIncidents(), []incident{
 	trafficStop("3d", 4*oneDay, 0.5),
 
 	{rule: "BotModelErrorsHigh fixed", variant: "15m", value: "botmodelerrorshigh-fixed-15m openai gpt-5", reference: thresholdLine, length: 9 * time.Minute, series: []growth{{goodLLMCalls, 600, 20}, {badLLMCalls, 6, 586}}},
-	{rule: "BotModelErrorsHigh fixed", variant: "6h", value: "failed calls", reference: ownStart, length: 2 * time.Hour, series: []growth{{goodLLMCalls, 15, 9}, {badLLMCalls, 0.1, 6}}},
+	{rule: "BotModelErrorsHigh fixed", variant: "6h", value: latestDot + ", botmodelerrorshigh-fixed-6h openai gpt-5", reference: thresholdLine, length: 2 * time.Hour, series: []growth{{goodLLMCalls, 15, 9}, {badLLMCalls, 0.1, 6}}},
 	{rule: "BotModelCostHigh", value: "USD", reference: "last week, USD", length: 5 * time.Hour, series: []growth{steady(goodLLMCalls, 60), {llmCost, 1, 10}}},
 	{rule: "BotToolErrorsHigh fixed", variant: "1h", value: "bottoolerrorshigh-fixed-1h search", reference: thresholdLine, length: 30 * time.Minute, series: []growth{
 		{goodToolCalls, 100, 20}, {badToolCalls, 1, 81},
@@ -223,7 +227,7 @@ var incidents = append(unusualIncidents(), []incident{
 // tunedIncidents has one entry for each rule that an alert has only if a user has changed its thresholds.
 var tunedIncidents = []incident{
 	{rule: "BotHandoverRateHigh 1h", value: "rate", reference: thresholdLine, length: 45 * time.Minute, series: []growth{steady(startedChats, 120), {handoverChats, 12, 72}}},
-	{rule: "BotHandoverRateHigh 1d", value: "handovers", reference: ownStart, length: 14 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
+	{rule: "BotHandoverRateHigh 1d", value: "rate", reference: thresholdLine, length: 14 * time.Hour, series: []growth{steady(startedChats, 3), {handoverChats, 0.3, 1.8}}},
 	{rule: "BotHandoverFell", value: "rate", reference: lastWeekLine, length: 95 * time.Minute, below: true, series: []growth{steady(startedChats, 200), {handoverChats, 24, 0}}},
 	{rule: "BotHandoverRateAboveLastWeek last week", value: "rate", reference: lastWeekLine, length: 4 * time.Hour, series: []growth{steady(startedChats, 60), {handoverChats, 3, 15}}},
 	segmentIncident("1h", 80*time.Minute, 400),

@@ -105,6 +105,10 @@ func TestAlertLinksOpenAChartOfTheProblem(t *testing.T) {
 			assert.Equal(t, "/d/bot-chats", link.Path)
 			assert.WithinRange(t, unixMillis(t, link.Query().Get("from")), alert.From.Add(-4*time.Hour), alert.From.Add(-time.Hour))
 			assert.WithinRange(t, unixMillis(t, link.Query().Get("to")), incidentsEnd, incidentsEnd.Add(2*time.Hour))
+
+			link, err = url.Parse(b.alertLink(t, "Alert history (last 7 days)", alert))
+			require.NoError(t, err)
+			assert.Equal(t, b.now, unixMillis(t, link.Query().Get("to")).UTC(), "a firing alert's range must not end in the future")
 		}
 	})
 }
@@ -259,7 +263,7 @@ func (b browser) requireProblemVisible(t *testing.T, address string, longest tim
 // shownBy reports whether the incident's line ends beyond its reference.
 func (i incident) shownBy(lines []line) bool {
 	margin := 1.0
-	if i.reference == ownStart || strings.Contains(i.reference, lastWeekLine) {
+	if i.reference == ownStart || strings.HasPrefix(i.reference, usualLine) || strings.Contains(i.reference, lastWeekLine) {
 		margin = 1.1 // two measured values always differ a little
 	}
 	beyond := func(value, reference float64) bool {
@@ -286,9 +290,12 @@ func (b browser) lines(t *testing.T, p *dashboards.Panel, selected map[string]st
 	t.Helper()
 	shown, err := p.View(length, b.now)
 	require.NoError(t, err)
-	first, last := shown.Points()
 	var lines []line
 	for _, q := range p.Queries() {
+		first, last := shown.Points()
+		if *q.Instant {
+			first, last = b.now, b.now
+		}
 		expr := grafanatest.SelectValues(shown, q.Expr, selected)
 		for _, s := range b.history.Over(t, expr, first, last, shown.Step) {
 			l := line{name: strings.ReplaceAll(grafanatest.FillLegend(*q.LegendFormat, s.Metric), "${compare:text}", lastWeekLine)}

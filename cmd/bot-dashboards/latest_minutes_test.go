@@ -75,6 +75,12 @@ func assertLastPointsDiffer(t *testing.T, api v1.API, end time.Time, anchored bo
 				for _, q := range p.Queries() {
 					expr := budgetSelector.ReplaceAllString(q.Expr, `${0}history="any",`)
 					expr = v.Fill(strings.ReplaceAll(expr, `history="any"`, fmt.Sprintf("history=%q", history)))
+					if *q.Instant { // the dot at the end of a trend
+						for _, s := range instantQuery(t, api, expr, end) {
+							points[*q.RefId+s.Metric.String()] = math.Round(1e9*s.F) / 1e9
+						}
+						continue
+					}
 					result, _, _, err := api.QueryRange(t.Context(), expr, v1.Range{Start: first, End: last, Step: v.Step})
 					require.NoError(t, err, expr)
 					for _, s := range result.(model.Matrix) {

@@ -37,7 +37,7 @@ func botTableRows(t *testing.T, past promtest.History) (rows []botRow, text stri
 	require.NoError(t, err)
 	board := all[slices.IndexFunc(all, func(d dashboards.Dashboard) bool { return d.UID == "bot-overview" })]
 	s := newRenderer(t, board, past, botTableEnd)
-	i := slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == "Bots and channels in the last hour" })
+	i := slices.IndexFunc(board.Panels, func(p dashboards.Panel) bool { return *p.Title == "Bots and channels in the last hours" })
 	text = palette.Replace(s.RenderTable(&board.Panels[i]))
 	var headings []string
 	for line := range strings.Lines(text) {
@@ -75,6 +75,7 @@ type botCounters map[string]hourlyCounts
 const (
 	userMessages, botMessages = "bot_messages_total sender user", "bot_messages_total sender bot"
 	fallbacks, chatsStarted   = "bot_fallbacks_total", "bot_chats_started_total initiator user"
+	llmCalls                  = "bot_llm_calls_total"
 	waitCount, waitBucket     = "bot_handover_wait_seconds_count", "bot_handover_wait_seconds_bucket le "
 )
 
@@ -139,12 +140,15 @@ func TestBotTableShowsWhatTheAlertsTest(t *testing.T) {
 		counters     botCounters
 		column, want string
 	}{
-		"only the last hour":       {botCounters{botMessages: steadily(100), fallbacks: {50, 50, 6}}, "Fallback rate", "6.0 %"},
-		"small but clearly high":   {botCounters{botMessages: steadily(10), fallbacks: {1, 1, 6}}, "Fallback rate", "60.0 %"},
-		"small and maybe high":     {botCounters{botMessages: steadily(10), fallbacks: {1, 1, 3}}, "Fallback rate", ""},
-		"fallbacks never reported": {botCounters{botMessages: steadily(500), fallbacks: steadily(0)}, "Fallback rate", ""},
-		"percentile of the waits":  {waits(24), "Handover wait, p75", "6m53s"},
-		"too few waits":            {waits(12), "Handover wait, p75", ""},
+		"only the last three hours":   {botCounters{botMessages: steadily(100), fallbacks: {50, 6, 6}}, "Fallback rate", "6.0 %"},
+		"small and high":              {botCounters{botMessages: steadily(12), fallbacks: steadily(6)}, "Fallback rate", "50.0 %"},
+		"small and low":               {botCounters{botMessages: steadily(12), fallbacks: steadily(0.6)}, "Fallback rate", "5.0 %"},
+		"too small, however high":     {botCounters{botMessages: steadily(9), fallbacks: steadily(6)}, "Fallback rate", ""},
+		"LLM errors of the last hour": {botCounters{llmCalls: {40, 40, 10}, llmCalls + " error 503": {0, 0, 30}}, "LLM error rate", "75.0 %"},
+		"no LLM errors":               {botCounters{llmCalls: steadily(40)}, "LLM error rate", "0.0 %"},
+		"fallbacks never reported":    {botCounters{botMessages: steadily(500), fallbacks: steadily(0)}, "Fallback rate", ""},
+		"percentile of the waits":     {waits(24), "Handover wait, p75", "6m53s"},
+		"too few waits":               {waits(4), "Handover wait, p75", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			rows, _ := botTableRows(t, c.counters.history("shop", "web"))

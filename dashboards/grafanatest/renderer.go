@@ -285,9 +285,10 @@ func (style *FieldStyle) Format(v any) string {
 			if largeEnough && smallEnough {
 				return text + " " + *o.Result.Text + " " + colorOf(o.Result)
 			}
-		case m.RegexMap != nil && !ok:
-			if o := m.RegexMap.Options; grafanaRegexp(o.Pattern).MatchString(text) {
-				return *o.Result.Text
+		case m.RegexMap != nil:
+			pattern := grafanaRegexp(m.RegexMap.Options.Pattern)
+			if raw, isText := v.(string); isText && pattern.MatchString(raw) {
+				return pattern.ReplaceAllString(raw, *m.RegexMap.Options.Result.Text)
 			}
 		}
 	}

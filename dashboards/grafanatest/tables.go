@@ -7,6 +7,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/grafana/grafana-foundation-sdk/go/bargauge"
@@ -185,6 +186,7 @@ type transformation struct {
 		Field string
 		Desc  bool
 	}
+	Conversions                       []struct{ TargetField string }
 	ExcludeByName                     map[string]bool
 	IndexByName                       map[string]int
 	RenameByName                      map[string]string
@@ -201,6 +203,10 @@ func (g *Grid) transform(id string, o transformation) {
 		}
 		if slices.Contains(g.Columns, o.Binary.Left) && slices.Contains(g.Columns, o.Binary.Right) {
 			g.Columns = append(g.Columns, o.Alias)
+		}
+	case "convertFieldType": // our panels convert only numbers to text
+		for _, c := range o.Conversions {
+			g.convertToText(c.TargetField)
 		}
 	case "sortBy":
 		g.sort(o.Sort[0].Field, o.Sort[0].Desc)
@@ -220,6 +226,14 @@ func (g *Grid) transform(id string, o transformation) {
 	}
 }
 
+func (g *Grid) convertToText(column string) {
+	for _, line := range g.Rows {
+		if v, ok := line[column].(float64); ok {
+			line[column] = strconv.FormatFloat(v, 'f', -1, 64)
+		}
+	}
+}
+
 func numberIn(line map[string]any, name string) float64 {
 	if v, ok := line[name].(float64); ok {
 		return v
@@ -229,6 +243,9 @@ func numberIn(line map[string]any, name string) float64 {
 
 func (o *transformation) calculated(line map[string]any) float64 {
 	a, b := numberIn(line, o.Binary.Left), numberIn(line, o.Binary.Right)
+	if constant, err := strconv.ParseFloat(o.Binary.Right, 64); err == nil {
+		b = constant
+	}
 	return map[string]float64{"+": a + b, "-": a - b, "*": a * b, "/": a / b}[o.Binary.Operator]
 }
 

@@ -56,6 +56,9 @@ func Number(v float64) Expr { return Expr{text: fmt.Sprint(v), prec: precAtom, s
 // Time returns the evaluation time in Unix seconds.
 func Time() Expr { return Expr{text: "time()", prec: precAtom, scalar: true} }
 
+// NotInFuture limits Unix times in seconds to the evaluation time.
+func (e Expr) NotInFuture() Expr { return e.wrap("clamp_max(", ", time())") }
+
 // DayOfMonth returns the day of the month at the evaluation time in UTC, starting at 1.
 func DayOfMonth() Expr { return Expr{text: "day_of_month()", prec: precAtom} }
 

@@ -2,6 +2,7 @@ package promql
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -40,4 +41,12 @@ func (s Scope) ifComplete(e Expr, k collectors.KPI, w, ago Window) Expr {
 		return e.AndAny(series.AtStart(ago).EachOver("last_over_time", tolerance))
 	}
 	return e
+}
+
+// AnyWithLabel returns 1 for each value that a label had within a window, in any of the metrics that are named
+// after the label, such as bot_segment_*. It applies the selector's matchers.
+func (s Selector) AnyWithLabel(l metric.Label, w Window) Expr {
+	s.matchers = append(slices.Clone(s.matchers), `__name__=~"bot_`+l.Name+`_.+"`)
+	matchers := strings.TrimPrefix(s.series(), s.def.Name)
+	return s.toExpr("last_over_time("+matchers+"["+string(w)+"])").Aggregate("group", l)
 }

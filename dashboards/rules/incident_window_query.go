@@ -19,11 +19,11 @@ func IncidentWindows() promql.Expr {
 	return windows.Aggregate("group", append(subject, alertName, alertWindow)...)
 }
 
-// IncidentWindowRanges maps each window of [IncidentWindows] to the time range that a link should open.
-func IncidentWindowRanges() map[string]Duration {
-	ranges := map[string]Duration{}
+// IncidentWindowViews maps each window of [IncidentWindows] to the view that a link should open.
+func IncidentWindowViews() map[string]View {
+	views := map[string]View{}
 	for _, w := range usualWindows {
-		ranges[w.length.String()] = rangeFor(w.length)
+		views[w.length.String()] = View{rangeFor(w.length), w.length}
 	}
-	return ranges
+	return views
 }
