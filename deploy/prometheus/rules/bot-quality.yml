@@ -22,7 +22,7 @@ groups:
           severity: warning
           window: last week
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1h&to=now
           description: 'In the last hour, {{ $value | printf "%.2g" | humanizePercentage }} of guardrail checks blocked a message. The threshold is 2 times the rate of the previous week, plus 5 percentage points.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotBlocksAboveLastWeek{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotBlocksAboveLastWeek.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the guardrail block rate rose to {{ $value | printf "%.2g" | humanizePercentage }}, more than 2 times the rate of the previous week.'
@@ -66,7 +66,7 @@ groups:
           module: quality
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-quality?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -172800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=1d&to=now
           description: 'The alert compares the last day with an earlier period of 7 days. Scores range from 0 to 1, and the evaluator decides whether a high score is good. Either the responses of bot {{ $labels.bot }} on {{ $labels.channel }} changed, or the evaluator now scores them differently.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotEvaluationScoreDropped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEvaluationScoreDropped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the average score from evaluator {{ $labels.evaluator }} changed by more than 0.1, to {{ $value | printf "%.2f" }}.'

@@ -14,7 +14,7 @@ groups:
           module: exporter
           severity: warning
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=15m&to=now
           description: Events reach the NATS stream long after they happen, so the KPIs are out of date. In the last 15 minutes, the event delay was longer than {{ $value | humanizeDuration }} for about 10% of events.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsLate.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: the p90 event delay was {{ $value | humanizeDuration }} in the last 15 minutes (threshold 15 minutes).'
@@ -46,7 +46,7 @@ groups:
           severity: warning
           window: 30m
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-exporter?var-job={{ $labels.job | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=30m&to=now
           description: In the last 30 minutes, {{ $value | printf "%.2g" | humanizePercentage }} of events of this type were rejected as invalid and are missing from the KPIs.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotEventsRejectedHigh.md
           summary: 'Job {{ $labels.job }}, {{ with index $labels "kind" }}event type {{ . }}{{ else }}unknown event type{{ end }}: the rejection rate was {{ $value | printf "%.2g" | humanizePercentage }} in the last 30 minutes (threshold 10%).'

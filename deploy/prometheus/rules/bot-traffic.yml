@@ -46,7 +46,7 @@ groups:
           severity: critical
           window: 8m
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=15m&to=now
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
@@ -93,7 +93,7 @@ groups:
           severity: critical
           window: 50m
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -10800)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=50m&to=now
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
@@ -135,7 +135,7 @@ groups:
           severity: warning
           window: 3h
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -21600)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=3h&to=now
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
@@ -178,7 +178,7 @@ groups:
           severity: warning
           window: 3d
         annotations:
-          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&to=now
+          dashboard_url: http://localhost:3000/d/bot-traffic?var-job={{ $labels.job | urlquery }}&var-bot={{ $labels.bot | urlquery }}&var-channel={{ $labels.channel | urlquery }}&from={{ with query "1000 * vector(time() + -518400)" }}{{ . | first | value | printf "%.0f" }}{{ end }}&var-smoothing=3d&to=now
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 days or more{{ if gt $value 1.0 }}, although it got messages on {{ $value }} of the same weekdays a week earlier{{ end }}.'

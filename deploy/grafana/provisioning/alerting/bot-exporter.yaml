@@ -1370,7 +1370,7 @@ groups:
         missing_series_evals_to_resolve: 10
         annotations:
           __dashboardUid__: bot-segments
-          __panelId__: "6"
+          __panelId__: "9"
           dashboard_url: http://localhost:3000/d/bot-segments?var-job={{ .Labels.job | urlquery }}&var-bot={{ .Labels.bot | urlquery }}&var-channel={{ .Labels.channel | urlquery }}&var-segment={{ .Labels.segment | urlquery }}
           description: One segment (a customer, plan or region) has far more handovers or abandoned chats than usual.{{ with index .Labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index .Labels "namespace" }} The namespace is {{ . }}.{{ end }}
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotSegmentUnhealthy.md
