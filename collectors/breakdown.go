@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -16,9 +17,17 @@ type Breakdown struct {
 	Columns     []Column // the first column is the main column, by which the rows are sorted
 	Layout      Layout
 	Share       Share
+	Splits      []Split
 	// ValueNames holds the display names of label values. They apply only to the table, because CSV and
 	// JSON output must keep their keys.
 	ValueNames map[string]string
+}
+
+// Split divides a KPI among the rows of a [Breakdown], so that a report can name the row in which the KPI changed.
+type Split struct {
+	Of   string // the name of the KPI that is divided
+	Noun string // what a row is, such as "tool"
+	KPI  KPI    // the same or a closely related KPI, grouped by the dimensions
 }
 
 // Share declares a further column of a [Breakdown], with each row's share of the main column.
@@ -78,11 +87,32 @@ func breakdown(title, description string, by ...Dimension) Breakdown {
 
 // column returns a copy of b with a further column, which shows k grouped by the dimensions.
 func (b Breakdown) column(heading string, k KPI) Breakdown {
-	var labels []metric.Label
+	return b.with(Column{Heading: heading, KPI: k.groupBy(b.Title+", "+heading, append(b.labels(), k.GroupBy...)...)})
+}
+
+func (b Breakdown) labels() (list []metric.Label) {
 	for _, d := range b.Dimensions {
-		labels = append(labels, d.Label)
+		list = append(list, d.Label)
 	}
-	return b.with(Column{Heading: heading, KPI: k.groupBy(b.Title+", "+heading, append(labels, k.GroupBy...)...)})
+	return list
+}
+
+// splits returns a copy of b that divides the named KPI by its rows, and also by their leading dimensions, such as the provider.
+func (b Breakdown) splits(of string, k KPI) Breakdown {
+	for labels := b.labels(); len(labels) > 0; labels = labels[:len(labels)-1] {
+		split := Split{Of: of, Noun: labels[len(labels)-1].Name, KPI: k.groupBy(cmp.Or(k.Name, of), labels...)}
+		b.Splits = append(slices.Clone(b.Splits), split)
+	}
+	return b
+}
+
+// splitsOutcomes is like splits for the rates of chat outcomes. Escalated chats stand in for handover requests, which have no topic
+// or segment.
+func (b Breakdown) splitsOutcomes(contained, escalated, abandoned KPI) Breakdown {
+	escalated.Name = "Escalation rate"
+	return b.splits(Containment.Name, contained).
+		splits("Chat handover rate", escalated). // spelled out, so that this file compiles without the handover module
+		splits(AbandonedChats.Name, abandoned)
 }
 
 // optionalColumn is like column, but sets [Column.Optional].

@@ -92,7 +92,7 @@ var (
 	TimeToAnswer = Mean("Average bot response time",
 		"Average time from a user's first unanswered message to the bot's reply.",
 		UnitSeconds, All(ResponseTime).Is("sender", answeredByBot)).formerly("Average time to the assistant's answer").
-		perChat(answerSeconds, answers)
+		minChange(0.5).perChat(answerSeconds, answers)
 	ProactiveReplyRate = Ratio("Outreach reply rate",
 		"Percentage of chats started by the bot in which the user replied. A chat counts as having no reply only after it closes.",
 		All(ProactiveChats).Is("result", session.Replied), All(ProactiveChats)).formerly("Reply rate of outreach").lowIsBad().

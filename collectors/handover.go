@@ -77,7 +77,7 @@ var (
 	WaitForOperator = Mean("Average handover wait time",
 		"Average time from a handover request until a human agent accepted it or sent a message. Requests that were never "+
 			"accepted are not included.",
-		UnitSeconds, All(HandoverWait)).formerly("Average wait for an operator").perChat(waitSeconds, acceptedRequests)
+		UnitSeconds, All(HandoverWait)).formerly("Average wait for an operator").minChange(300).perChat(waitSeconds, acceptedRequests)
 	UnansweredRequests = Ratio("Missed handover rate",
 		"Percentage of waits for a human agent in which the chat closed before an agent joined. Users who are still waiting are not "+
 			"included.",

@@ -41,6 +41,9 @@ type KPI struct {
 	// ratings needs them, because a user who changes a rating from before the queried period could
 	// push the value out of range.
 	Bounds []float64
+	// MinChange is the number of seconds by which an average duration must change before reports list the change. It is 0 for
+	// a duration that is neither good nor bad, such as the length of a chat.
+	MinChange float64
 	// PerVote is set if the KPI is an average over CSAT ratings. It holds the value of a rating for each element of
 	// [VotesByScore], so that reports can calculate the KPI from the distribution that they show.
 	PerVote []float64
@@ -291,6 +294,9 @@ func (k KPI) noDirection() KPI { k.NoDirection = true; return k }
 
 // looksBack returns a copy of k with [KPI.Lookback] set.
 func (k KPI) looksBack(l Lookback) KPI { k.Lookback = l; return k }
+
+// minChange returns a copy of k with [KPI.MinChange] set.
+func (k KPI) minChange(seconds float64) KPI { k.MinChange = seconds; return k }
 
 // perVote returns a copy of k with [KPI.PerVote] set.
 func (k KPI) perVote(values ...float64) KPI { k.PerVote = values; return k }

@@ -61,7 +61,7 @@ var (
 		within().perChat(failedModelCalls, modelCalls)
 	MeanLLMCallDuration = Mean("Average LLM latency",
 		"Average duration of an LLM call. Calls that were reported without a duration are not included.",
-		UnitSeconds, All(LLMDuration)).formerly("Average duration of a call")
+		UnitSeconds, All(LLMDuration)).formerly("Average duration of a call").minChange(0.5)
 	// Cost is grouped by currency, because amounts in different currencies cannot be added.
 	Cost = KPI{
 		Description: "Total cost of LLM calls. Currencies are not converted, and calls without a known cost are not included.",
@@ -102,7 +102,9 @@ var modelTable = breakdown("Models", "The cost does not include calls without a 
 	column("Average latency", MeanLLMCallDuration).
 	optionalColumn("Input tokens", countOf(All(LLMInputTokens))).
 	optionalColumn("Output tokens", countOf(All(LLMOutputTokens))).
-	optionalColumn("Cost", Cost)
+	optionalColumn("Cost", Cost).
+	splits(FailedLLMCalls.Name, FailedLLMCalls).
+	splits(MeanLLMCallDuration.Name, MeanLLMCallDuration)
 
 func newLLM(d deps) *Module {
 	models := metric.NewLabelLimit("admitted", d.cfg.MaxModels, Provider, Model)

@@ -59,15 +59,18 @@ var segmentTable = breakdown("Segments",
 	column("Escalation rate", segmentRate(session.Escalated)).
 	column("Abandonment rate", segmentAbandonment).
 	column("Engaged chats", countOf(engagedWithSegment)).
-	column("CSAT score", KPI{Unit: UnitScore, Numerator: All(SegmentCSATPoints), Denominator: All(SegmentCSATVotes)}.bounded(1, 5)).
+	column("CSAT score", segmentScore).
 	column("Votes", countOf(All(SegmentCSATVotes))).
 	optionalColumn("Cost", KPI{Unit: UnitMoney, Numerator: All(SegmentCost), GroupBy: []metric.Label{Currency}}).
+	splitsOutcomes(segmentContainment, segmentRate(session.Escalated), segmentAbandonment).
+	splits(AverageScore.Name, segmentScore).
 	shownAs(WorstFirst)
 
 var (
 	engagedWithSegment = All(SegmentChats).Not("outcome", session.Unengaged)
 	segmentContainment = segmentRate(session.Contained, session.Resolved, session.Transferred)
 	segmentAbandonment = segmentRate(session.Abandoned)
+	segmentScore       = KPI{Unit: UnitScore, Numerator: All(SegmentCSATPoints), Denominator: All(SegmentCSATVotes)}.bounded(1, 5)
 )
 
 // segmentRate returns the share of the engaged chats with a segment that had one of the outcomes.

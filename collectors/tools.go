@@ -44,7 +44,8 @@ var toolTable = breakdown("Tools", "", Dimension{"Tool", Tool}).
 	column("Calls", CallsOfTools).
 	column("Errors", countOf(Failed(ToolCalls))).
 	column("Error rate", FailedCallsOfTools).
-	column("Average duration", Mean("", "", UnitSeconds, All(ToolDuration)))
+	column("Average duration", Mean("", "", UnitSeconds, All(ToolDuration))).
+	splits(FailedCallsOfTools.Name, FailedCallsOfTools)
 
 func newTools(d deps) *Module {
 	names := metric.NewLabelLimit("admitted", d.cfg.MaxTools, Tool)

@@ -28,7 +28,8 @@ var topicTable = breakdown("Topic outcomes",
 	column("Contained", countOf(containedWithTopic)).
 	column("Escalated", countOf(escalatedWithTopic)).
 	column("Abandoned", countOf(abandonedWithTopic)).
-	column("Containment rate", Ratio("", "", containedWithTopic, All(TopicChats).Not("outcome", session.Unengaged)).within()).
+	column("Containment rate", topicRate(containedWithTopic)).
+	splitsOutcomes(topicRate(containedWithTopic), topicRate(escalatedWithTopic), topicRate(abandonedWithTopic)).
 	remark("Contained chats were answered, resolved or transferred. Unengaged chats count only in the column \"Chats\".")
 
 var (
@@ -36,6 +37,11 @@ var (
 	escalatedWithTopic = All(TopicChats).Is("outcome", session.Escalated)
 	abandonedWithTopic = All(TopicChats).Is("outcome", session.Abandoned)
 )
+
+// topicRate returns the share of the given chats in the engaged chats with a topic.
+func topicRate(chats Count) KPI {
+	return Ratio("", "", chats, All(TopicChats).Not("outcome", session.Unengaged)).within()
+}
 
 func newTopics(d deps) *Module {
 	limit := metric.NewLabelLimit("admitted", d.cfg.MaxTopics, Topic)
