@@ -33,7 +33,11 @@ func TestWorseKPILeadsToItsChartAndItsCause(t *testing.T) {
 	b.load(chromedp.Navigate(demo.URL() + "/report"))
 
 	const link = `.changes.worse a[href*="bot=shop"][href$="#chart-tool-error-rate"]`
-	why := eval[string](b, `document.querySelector(%q).closest("tr").nextElementSibling.textContent`, link)
+	why := eval[string](b, `[...document.querySelectorAll(".commands p")].
+		find((p) => p.textContent.startsWith("shop: Tool error rate")).querySelector("code").textContent`)
+	b.load(b.click(".location a", "tool orders"))
+	assert.Equal(t, []string{"orders"}, b.texts(".named:target th"))
+	b.load(chromedp.Navigate(demo.URL() + "/report"))
 	b.load(b.click(link, ""))
 	assert.Equal(t, "shop", b.field("bot"))
 	assert.Equal(t, []string{"Tool error rate"}, b.texts(".chart:target h3"))

@@ -2,6 +2,7 @@ package report
 
 import (
 	"cmp"
+	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
@@ -16,14 +17,14 @@ type BadlyRated struct {
 // the history share it, so that they give the same values.
 type books struct {
 	q          *Query
-	ledgers    []*ledger // for the query, its Summary, its Tables, its Events and its Channels
+	ledgers    []*ledger // for the query, its Summary, its Tables, its Events, its Channels and its Parts
 	users      *userCounter
 	badlyRated []BadlyRated // for each span of the summary that is not for charts; nil unless it is requested
 }
 
 func newBooks(families []metric.Family, q *Query, clock func() int64) *books {
 	b := &books{q: q, users: newUserCounter()}
-	for _, query := range []*Query{q, q.Summary, q.Tables, q.Events, q.Channels} {
+	for _, query := range []*Query{q, q.Summary, q.Tables, q.Events, q.Channels, q.Parts} {
 		query = cmp.Or(query, &Query{})
 		l := newLedger(families, query)
 		l.clock = clock
@@ -41,6 +42,14 @@ func (b *books) snapshotUntil(next int64) {
 	for _, l := range b.ledgers {
 		l.snapshotUntil(next)
 	}
+}
+
+// hasBoundaryIn reports whether a snapshot is due between two times.
+func (b *books) hasBoundaryIn(from, to int64) bool {
+	return slices.ContainsFunc(b.ledgers, func(l *ledger) bool {
+		next, _ := slices.BinarySearch(l.boundaries, from+1)
+		return next < len(l.boundaries) && l.boundaries[next] < to
+	})
 }
 
 // err returns an error if the report has turned out to be too large. The source should then stop reading.
@@ -74,5 +83,6 @@ func (b *books) evaluate(result *Result) error {
 		b.ledgers[i].evaluateAll(to)
 		b.users.evaluate(b.ledgers[i].q, to)
 	}
+	result.parts = b.ledgers[len(b.ledgers)-1].readParts
 	return nil
 }

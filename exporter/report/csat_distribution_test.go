@@ -1,6 +1,7 @@
 package report
 
 import (
+	"slices"
 	"strconv"
 	"testing"
 
@@ -38,7 +39,8 @@ func TestCSATScoreIsTheMeanOfTheDistribution(t *testing.T) {
 				score := rowsOfKPI(r.rowsByKPI(), "CSAT score")[0]
 				assert.Equal(t, c.score, score.Value)
 				assert.Equal(t, []float64{c.score}, score.ChartValues)
-				assert.Equal(t, c.score, r.testOf(&score).rows[0].Value, "the score in the table of bots")
+				kpi := slices.IndexFunc(r.perBot, func(k kpiByBot) bool { return k.Name == score.KPI })
+				assert.Equal(t, c.score, r.perBot[kpi].rows[0].Value, "the score in the table of bots")
 				assert.Equal(t, c.satisfied, rowsOfKPI(r.rowsByKPI(), "Satisfaction rate")[0].Value)
 			}
 		})

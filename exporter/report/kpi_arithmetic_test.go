@@ -236,17 +236,17 @@ func TestSummaryDoesNotDenyASignificantTotal(t *testing.T) {
 	p, err := ParsePeriod("2026-11-10", "2026-11-10", time.Date(2026, 12, 1, 0, 0, 0, 0, time.UTC), time.UTC)
 	require.NoError(t, err)
 	source := fixedSource{
-		"Containment rate":          {"shop": {0.8, 0.84}, "bank": {0.8, 0.84}},
-		"cases of Containment rate": {"shop": {1000, 1000}, "bank": {1000, 1000}},
+		"Containment rate":          {"shop": {0.6, 0.78}, "bank": {0.6, 0.78}},
+		"cases of Containment rate": {"shop": {100, 100}, "bank": {100, 100}},
 	}
 	r, err := Make(t.Context(), source, Options{Period: p, By: []string{"bot"}})
 	require.NoError(t, err)
-	require.Contains(t, r.significantChanges().noChangeNote, "No rate or score of any bot changed")
+	require.Equal(t, []string{"All bots: Containment rate 78.0% 60.0% +18.0\u202fpp"}, linesByTitle(r)["Significantly better"])
 
 	r.By = nil
-	r.Rows = []Row{{KPI: "Containment rate", Value: 0.84, Previous: 0.8}}
+	r.Rows = []Row{{KPI: "Containment rate", Value: 0.78, Previous: 0.6}}
 	require.Equal(t, "better", r.verdict(&r.Rows[0]))
-	require.Contains(t, r.significantChanges().noChangeNote, "Only the totals of all bots changed")
+	require.Empty(t, r.findings.noChangeNote)
 }
 
 func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
@@ -293,6 +293,7 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 	r.Rows = nil // render only the summary
 	displayed := displayedRows(t, r)
 
+	botChanges := map[string][]string{"bank": {"-33%", "+533% EUR"}, "shop": {"+11%", "+150% EUR"}} // of chats and costs, on the page
 	blocks := summaryTables(r)
 	require.Len(t, blocks, len(want))
 	for _, b := range blocks {
@@ -304,6 +305,9 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 			for _, line := range want[b.Title] {
 				wantNames = append(wantNames, line[0])
 				assertRow(t, displayed["table"], line[0], line[1:])
+				if changes := botChanges[line[0]]; changes != nil {
+					line = slices.Concat(line[:3], changes[:1], line[3:], changes[1:])
+				}
 				assertRow(t, displayed["html"], line[0], line[1:])
 			}
 			assert.ElementsMatch(t, wantNames, names)

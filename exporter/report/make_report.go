@@ -50,6 +50,8 @@ type Report struct {
 	rounded       bool            // the period was rounded to the resolution of the source
 	bots          []string
 	perBot        []kpiByBot // data for the summary page; nil if the source does not provide it
+	timeline      timeline
+	findings      findings
 }
 
 // Make builds a report of all modules that have KPIs, in catalog order. If the data ends before the
@@ -100,6 +102,15 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	b.Releases = b.releases()
 	b.channels = p.channelTable()
 	b.Warnings = b.collectWarnings()
+	if b.perBot != nil && !o.RowsOnly {
+		b.findings = b.significantChanges()
+	}
+	if read := b.result.parts; read != nil {
+		b.result.parts = nil // a cached report must not keep the source's data alive
+		if err := b.locateChanges(p.splits, read); err != nil {
+			return nil, err
+		}
+	}
 	return b.Report, nil
 }
 
@@ -108,6 +119,7 @@ type plan struct {
 	options              Options
 	perChannel           builder
 	main, perBot, tables builder
+	splits               []split // for each KPI of Query.Parts
 
 	columns     []*collectors.Module // the KPIs that only breakdowns have
 	periodUsers []*collectors.Module // the KPIs that count the users of each span; nil if the source cannot count them
@@ -124,6 +136,7 @@ func newPlan(o Options) *plan {
 	p.main.selected = o.Period
 	p.main.partition = o.Partition
 	p.main.recontact = cmp.Or(o.RecontactWindow, collectors.Defaults().Session.RecontactWindow)
+	p.splits = splitsOf(sharedCatalog())
 	if o.Detailed {
 		p.columns = unlistedColumns(p.main.catalog)
 	}
@@ -152,13 +165,32 @@ func (p *plan) build(offer Offer) {
 	o.By = nil
 	p.tables.buildTableQuery(o, p.shown)
 	o.By = p.perBot.By
-	p.perBot.buildQuery(o, []*collectors.Module{summaryKPIs(p.shown, o.Value)})
-	p.perBot.query.BadlyRated = o.Value.Amount > 0
+	p.buildSummaryQueries(o, offer)
 	b.query.Tables = &p.tables.query
 	b.query.Summary = &p.perBot.query
 	b.query.Events = eventsQuery(b.query.Period)
 	b.query.Channels = p.channelQuery(o)
 	b.query.adapt = p.build
+}
+
+// buildSummaryQueries requests the KPIs of each bot over time, even for a report without charts.
+func (p *plan) buildSummaryQueries(o Options, offer Offer) {
+	step := cmp.Or(o.ChartStep, o.Charted().ChartStep)
+	if offer.Resolution != 0 && step == fiveMinutes {
+		step = quarterHour
+	}
+	o.ChartStep = ""
+	b := &p.perBot
+	b.buildQuery(o, []*collectors.Module{summaryKPIs(p.shown, o.Value)})
+	b.query.BadlyRated = o.Value.Amount > 0
+	if o.RowsOnly {
+		return
+	}
+	p.main.timeline = newTimeline(o.Period, step)
+	b.ChartSpans = p.main.timeline.spans
+	b.query.Spans = append(b.query.Spans, b.ChartSpans...)
+	b.query.ChartSpans = len(b.ChartSpans)
+	p.main.query.Parts = p.partsQuery()
 }
 
 type builder struct {

@@ -35,6 +35,8 @@ type Options struct {
 	// of the CSV and JSON output. Without it, Report.Tables has only the tables that list the worst row
 	// first, which the text table shows too.
 	Detailed bool
+	// RowsOnly skips the search for significant changes, which CSV and JSON do not contain.
+	RowsOnly bool
 	// Partition is the partition whose events the source has, if it lacks the other partitions.
 	Partition partition.Partition
 

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strconv"
-	"strings"
 
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
@@ -17,6 +16,7 @@ type WhyCommand func(kpi string, of Pair, span timetext.TimeRange) string
 type changeList struct {
 	Title, Verdict, Note string
 	Entries              []changeEntry
+	HasCommands          bool
 }
 
 // changeEntry is a line of a changeList.
@@ -26,6 +26,14 @@ type changeEntry struct {
 	Change          changeView
 	URL             string // where the page has more about the change; may be empty
 	Command         string // see WhyCommand
+	StartsBot       bool   // the entry is the first of its bot
+	Location        *locationEntry
+}
+
+// locationEntry is the view of a location.
+type locationEntry struct {
+	Name, Measure, URL      string
+	Value, Previous, Change string
 }
 
 // changeLists returns the lists of the summary's changes.
@@ -52,22 +60,55 @@ func (b *pageBuilder) changeList(title, verdict string, group changeGroup) chang
 	list := changeList{Title: title, Verdict: verdict, Note: group.note}
 	for i := range group.changes {
 		c := &group.changes[i]
-		entry := changeEntry{Bot: c.bot(), Name: c.subject(), When: c.when, Change: newChangeView(&c.Row, verdict)}
+		entry := changeEntry{Bot: c.botName(), Name: c.subject(), When: c.when, Change: newChangeView(&c.Row, verdict)}
 		entry.Value = FormatValue(c.Unit, c.Value)
 		entry.Previous = FormatValue(c.Unit, c.Previous)
+		entry.StartsBot = i == 0 || c.bot() != group.changes[i-1].bot()
 		switch verdict {
 		case "worse":
 			entry.URL = cmp.Or(b.urlOfChart(c), b.urlOfFigure(c))
 			entry.Command = b.whyCommand(c)
+			entry.Location = b.locationEntry(c)
+			list.HasCommands = list.HasCommands || entry.Command != ""
 		case "better":
 			entry.URL = b.urlOfFigure(c)
 		}
 		list.Entries = append(list.Entries, entry)
 	}
-	if slices.ContainsFunc(list.Entries, func(e changeEntry) bool { return e.Command != "" }) {
-		list.Note = strings.TrimSpace(list.Note + " To look for a cause, copy its command and run it while the events are still stored.")
-	}
 	return list
+}
+
+// locationEntry returns the line that says where a change happened, or nil if that is unknown.
+func (b *pageBuilder) locationEntry(c *change) *locationEntry {
+	l := c.location
+	if l == nil {
+		return nil
+	}
+	return &locationEntry{Name: truncateName(l.describe()), Measure: l.measure(), URL: b.urlOfLocation(c),
+		Value: FormatValue(l.Unit, l.Value), Previous: FormatValue(l.Unit, l.Previous), Change: l.change()}
+}
+
+// urlOfLocation returns the address of a table's row, or of the page of a channel. A file has no such page.
+func (b *pageBuilder) urlOfLocation(c *change) string {
+	l := c.location
+	table := slices.IndexFunc(b.Tables, func(t Table) bool { return t.Title == l.split.table })
+	if table >= 0 {
+		id := rowAnchor(l.split.table, l.labels)
+		if !slices.Contains(b.Tables[table].rowIDs, id) { // the table is truncated, or the part has several rows
+			id = anchor(b.Tables[table].Module)
+		}
+		if b.controls == nil {
+			return "#" + id
+		}
+		return b.controls.urlOfBot(c.bot()) + "#" + id
+	}
+	if b.controls == nil || l.split.table != "" {
+		return ""
+	}
+	request := b.controls.request
+	request.Bot = c.bot()
+	request.Channel = l.labels
+	return request.url("") + "#" + chartAnchor(c.KPI)
 }
 
 func (b *pageBuilder) whyCommand(c *change) string {
@@ -80,7 +121,7 @@ func (b *pageBuilder) whyCommand(c *change) string {
 // urlOfChart returns the address of the bot's chart of a KPI that got worse, or "" if there is nothing to draw.
 func (b *pageBuilder) urlOfChart(c *change) string {
 	switch {
-	case b.chart(c.ofPeriod) == nil:
+	case b.chart(&c.series.row) == nil:
 		return ""
 	case b.controls != nil:
 		return b.controls.urlOfBot(c.bot()) + "#" + chartAnchor(c.KPI)
@@ -92,10 +133,11 @@ func (b *pageBuilder) urlOfChart(c *change) string {
 // urlOfFigure returns the address of the bot's value of a KPI. It returns "" for a file with several bots, whose sections have
 // only their totals.
 func (b *pageBuilder) urlOfFigure(c *change) string {
+	isTotal := len(b.bots) == 1 || c.bot() == allBots
 	switch {
 	case b.controls != nil:
 		return b.controls.urlOfBot(c.bot()) + "#" + kpiAnchor(c.KPI)
-	case len(b.bots) == 1 && b.rowsOf(c.KPI) != nil:
+	case isTotal && b.rowsOf(c.KPI) != nil:
 		return "#" + kpiAnchor(c.KPI)
 	default:
 		return ""
@@ -118,7 +160,7 @@ func (b *pageBuilder) changeCharts(changes []change, drawn []*chart) (list []*ch
 	for i := range changes {
 		c := &changes[i]
 		id := b.chartID(c)
-		trend := b.chart(c.ofPeriod)
+		trend := b.chart(&c.series.row)
 		if trend == nil || slices.ContainsFunc(drawn, func(other *chart) bool { return other.ID == id }) {
 			continue
 		}

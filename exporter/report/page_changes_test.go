@@ -105,8 +105,8 @@ func TestWorseKPIHasACommandForItsBotAndTime(t *testing.T) {
 }
 
 func TestBadDayIsOmittedIfTheKPIImprovedOverall(t *testing.T) {
-	s := failingCalls(t, Pair{}, map[string][7]int{"shop": {0, 0, 40, 0, 0, 0, 0}}).summary()
-	require.Len(t, s.better.changes, 2)
+	s := containmentByDay(t, 0.5, []float64{0.95, 0.2, 0.95}, []float64{1000, 1000, 1000}).summary()
+	require.Len(t, s.better.changes, 1)
 	require.Empty(t, s.worse.changes)
 }
 

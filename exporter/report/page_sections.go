@@ -179,7 +179,8 @@ func (b *pageBuilder) figures(rows []Row) []figure {
 		list[i] = figure{Name: row.KPI, Label: row.label(), Hint: rows[0].description, Sparkline: b.sparkline(row),
 			Value: FormatValue(row.Unit, row.Value), Previous: FormatValue(row.Unit, row.Previous),
 			Change: newChangeView(row, b.verdict(row))}
-		list[i].Change.Untested = row.isRateOrScore() && b.testOf(row) == nil
+		_, tested := b.lookUpVerdict(row)
+		list[i].Change.Untested = row.isRateOrScore() && !tested
 	}
 	list[0].ID = kpiAnchor(rows[0].KPI)
 	if k := b.kpiOf(&rows[0]); k != nil {
@@ -223,7 +224,8 @@ func (b *pageBuilder) notes() []string {
 	list := append([]string{b.conventionsNote()}, b.Report.notes()...)
 	if _, missing := b.comparisonGap(); !missing && b.compared {
 		list = append(list, `A change is marked "better" or "worse" only if it is statistically significant, which is checked `+
-			`for rates and scores. "Significance unknown" means that the report cannot tell whether a change is due to chance, for `+
+			`for rates, scores, waiting times and lost chats. `+
+			`"Significance unknown" means that the report cannot tell whether a change is due to chance, for `+
 			`example because both periods have many of the same users.`)
 	}
 	if len(b.ChartSpans) > 1 {

@@ -29,6 +29,8 @@ type tableView struct {
 }
 
 type rowView struct {
+	ID     string
+	Named  bool // "What got worse" names the row
 	Cells  []cellView
 	Folded bool // the row is hidden until the table is expanded
 }
@@ -38,6 +40,7 @@ type cellView struct {
 	IsText    bool
 	Worse     bool    // the value is significantly worse than in the other rows
 	Value     string  // the number to sort by; empty if it is unknown
+	Previous  string  // the previous value, if the cell holds a change
 	Bar       float64 // the length of the bar, in percent of the cell's width
 }
 
@@ -49,12 +52,6 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 	rows := t.Rows[:min(len(t.Rows), maxListRows)]
 	v := tableView{ID: "table-" + strconv.Itoa(b.tables), Title: t.Title, Columns: t.Columns, Sortable: len(rows) > 1 && !t.fixedOrder,
 		Note: strings.TrimSpace(t.Note + " " + truncationNote("first rows", len(rows), len(t.Rows)))}
-	switch {
-	case len(t.Columns) > maxWideColumns:
-		v.Width = "full"
-	case len(t.Columns) > maxNarrowColumns:
-		v.Width = "wide"
-	}
 	largest := make([]float64, len(t.Columns))
 	leaders := map[int]bool{}
 	for column := range min(lastRanked+1, len(t.Columns)) {
@@ -77,6 +74,11 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 	for i, row := range rows {
 		// The control that expands a table takes as much room as a row, so it never hides a single row.
 		view := rowView{Folded: i >= visibleRows && len(rows) > visibleRows+1 && !leaders[i]}
+		if t.rowIDs != nil {
+			view.ID = t.rowIDs[i]
+			view.Named = b.isLocation(view.ID)
+			view.Folded = view.Folded && !view.Named
+		}
 		for column, cell := range row {
 			c := cellView{Text: cell.Text, IsText: t.Columns[column].IsText}
 			if !t.fixedOrder {
@@ -92,6 +94,15 @@ func (b *pageBuilder) table(t Table, lastRanked int) tableView {
 	}
 	for _, o := range t.Outliers {
 		v.Rows[o.Row].Cells[o.Column].Worse = true
+	}
+	for _, c := range t.changes {
+		v.addChangeColumn(c)
+	}
+	switch {
+	case len(v.Columns) > maxWideColumns:
+		v.Width = "full"
+	case len(v.Columns) > maxNarrowColumns:
+		v.Width = "wide"
 	}
 	return v
 }

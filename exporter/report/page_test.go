@@ -131,7 +131,7 @@ func TestOnlySignificantChangesHaveAVerdict(t *testing.T) {
 		}
 	}
 	require.Equal(t, map[string]string{
-		"down Containment rate": "worse", "up Containment rate": "better", "down Fallback rate": "better",
+		"down Containment rate": "worse", "up Containment rate": "better", "down Fallback rate": "better", "down Chats": "worse",
 	}, got)
 }
 

@@ -80,6 +80,9 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 	if err := p.queryAll(ctx, plan, q.Summary, result.Summary); err != nil {
 		return nil, err
 	}
+	if q.Parts != nil {
+		result.parts = p.partReader(ctx, plan, q.Parts.KPIs, result)
+	}
 	if q.Events != nil {
 		result.Events = result.ofSameInput()
 		if err := p.queryAll(ctx, plan, q.Events, result.Events); err != nil {
@@ -111,8 +114,10 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 
 // details adds what only a detailed report shows to the given Result, which must already have the alerts.
 func (p *Prometheus) details(ctx context.Context, plan mergePlan, q *Query, result *Result) error {
-	if err := p.queryAll(ctx, plan, q.Tables, result.Tables); err != nil {
-		return err
+	if !result.copyTableValues(q) {
+		if err := p.queryAll(ctx, plan, q.Tables, result.Tables); err != nil {
+			return err
+		}
 	}
 	if q.Channels != nil {
 		result.Channels = result.ofSameInput()
@@ -124,6 +129,27 @@ func (p *Prometheus) details(ctx context.Context, plan mergePlan, q *Query, resu
 		return err
 	}
 	return p.alertDates(ctx, result.sampledPart(q.Period), result)
+}
+
+// copyTableValues answers q.Tables from the values of q, and reports whether q has them all, as a detailed report without
+// groups does.
+func (result *Result) copyTableValues(q *Query) bool {
+	if len(q.By) > 0 || len(q.tableSpans()) != 2 {
+		return false
+	}
+	values := kpiValues{}
+	for column := range q.Tables.KPIs {
+		kpi := slices.IndexFunc(q.KPIs, func(k collectors.KPI) bool { return k.Name == q.Tables.KPIs[column].Name })
+		if kpi < 0 {
+			return false
+		}
+		values[column] = map[string]spanValues{}
+		for group, spans := range result.values[kpi] {
+			values[column][group] = spanValues{spans.at(1), spans.at(0)} // q starts with the previous period
+		}
+	}
+	result.Tables.values = values
+	return true
 }
 
 // pairs returns the bots and channels that have series in the period.

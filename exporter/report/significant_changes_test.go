@@ -2,7 +2,6 @@ package report
 
 import (
 	"fmt"
-	"math"
 	"strconv"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -37,14 +37,21 @@ func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 		want         string
 		span         timetext.TimeRange
 	}{
-		"just below five deviations": {previous: 0.5, rates: []float64{0.55, 0.39, 0.56}, chats: even},
-		"just above five deviations": {0.5, []float64{0.55, 0.385, 0.565}, even, "0.500 to 0.385 on Tuesday, 8 December", decemberRange(8, 9)},
-		"two days":                   {0.5, []float64{0.7, 0.3}, even[:2], "0.500 to 0.300 on Tuesday, 8 December", decemberRange(8, 9)},
-		"worst day first":            {0.5, []float64{0.3, 0.35, 0.85}, even, "0.500 to 0.300 on Monday, 7 December", decemberRange(7, 8)},
-		"worst day last":             {0.5, []float64{0.35, 0.85, 0.3}, even, "0.500 to 0.300 on Wednesday, 9 December", decemberRange(9, 10)},
-		"other days within chance":   {0.5, []float64{0.453, 0.1, 0.453}, busyTuesday, "0.500 to 0.218", decemberRange(8, 9)},
-		"other days worse too":       {0.5, []float64{0.45, 0.1, 0.45}, busyTuesday, "0.500 to 0.217", lasting},
-		"no bad day":                 {0.5, []float64{0.44, 0.44, 0.44}, even, "0.500 to 0.440", lasting},
+		"just below the threshold": {previous: 0.5, rates: []float64{0.55, 0.4, 0.55}, chats: even},
+		"just above the threshold": {0.5, []float64{0.55, 0.395, 0.555}, even, "0.500 to 0.395 on Tuesday, 8 December", decemberRange(8, 9)},
+		"two days":                 {0.5, []float64{0.7, 0.3}, even[:2], "0.500 to 0.300 on Tuesday, 8 December", decemberRange(8, 9)},
+		"worst day first":          {0.5, []float64{0.3, 0.85, 0.35}, even, "0.500 to 0.300 on Monday, 7 December", decemberRange(7, 8)},
+		"worst day last":           {0.5, []float64{0.35, 0.85, 0.3}, even, "0.500 to 0.300 on Wednesday, 9 December", decemberRange(9, 10)},
+		"other days within chance": {0.5, []float64{0.453, 0.1, 0.453}, busyTuesday,
+			"0.500 to 0.100 on Tuesday, 8 December", decemberRange(8, 9)},
+		"other days worse too": {0.5, []float64{0.4, 0.1, 0.4}, busyTuesday, "0.500 to 0.200", lasting},
+		"no bad day":           {0.5, []float64{0.43, 0.43, 0.43}, even, "0.500 to 0.430", lasting},
+		"several days":         {0.5, []float64{0.5, 0.35, 0.15}, even, "0.500 to 0.250 from 8 to 9 December", decemberRange(8, 10)},
+		"several days from the start": {0.5, []float64{0.3, 0.35, 0.85}, even,
+			"0.500 to 0.325 from 7 to 8 December", timetext.TimeRange{To: inDecember(9)}},
+		"a day without chats in between": {0.5, []float64{0.5, 0.2, nan, 0.2, nan}, []float64{1000, 1000, 0, 1000, 0},
+			"0.500 to 0.200 from 8 to 10 December", decemberRange(8, 11)},
+		"two incidents": {0.5, []float64{0.2, 0.5, 0.2}, even, "0.500 to 0.300", lasting},
 		"earlier days weighted by their chats": {nan, []float64{0.4, nan, 0.8, 0.2}, []float64{1000, 0, 3000, 500},
 			"0.700 to 0.200 on Thursday, 10 December", decemberRange(10, 11)},
 		"earlier days too small": {previous: nan, rates: []float64{0.7, 0.5}, chats: []float64{40, 5000}},
@@ -62,13 +69,13 @@ func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 	}
 }
 
-func TestVerdictNeedsTwoAndAHalfDeviations(t *testing.T) {
+func TestVerdictAllowsForSamplingAndDailySwings(t *testing.T) {
 	const unchanged = "What got worse or better: No rate or score of any bot changed significantly from the previous period."
 	for rate, want := range map[float64][]string{
-		0.443: {"worse", "What got worse: ", "#chart-containment-rate"},
-		0.445: {"", unchanged},
-		0.555: {"", unchanged},
-		0.557: {"better", "What got worse: No rate or score got significantly worse.", "What got better: ", "#kpi-containment-rate"},
+		0.422: {"worse", "What got worse: ", "#chart-containment-rate"},
+		0.425: {"", unchanged},
+		0.575: {"", unchanged},
+		0.578: {"better", "What got worse: No rate or score got significantly worse.", "What got better: ", "#kpi-containment-rate"},
 	} {
 		r := containmentByDay(t, 0.5, []float64{rate, rate}, []float64{500, 500})
 		row := findRow(t, r.Rows, "Containment rate")
@@ -85,14 +92,14 @@ func TestVerdictNeedsTwoAndAHalfDeviations(t *testing.T) {
 	}
 }
 
-func TestSampleOfAllBotsIsTheSumOfTheKnownSamples(t *testing.T) {
-	k := kpiByBot{samples: indexSamples([]Row{
-		{Group: []string{"a"}, Value: 1, Previous: 20}, {Group: []string{"b"}, Value: 2, Previous: nan},
-		{Group: []string{"c"}, Value: nan, Previous: 40}, {Group: []string{"a"}, Item: "tone", Value: 7, Previous: 8},
-	})}
-	assert.Equal(t, &Row{Value: 3, Previous: 60}, k.sampleOf(&Row{}))
-	assert.Equal(t, &Row{Value: 7, Previous: 8}, k.sampleOf(&Row{Item: "tone"}))
-	assert.True(t, math.IsNaN(k.improvement(&Row{}, k.sampleOf(&Row{Group: []string{"d"}}))))
+func TestTotalOfAllBotsIsTheSumOfTheKnownObservations(t *testing.T) {
+	total := totalSeries([]*kpiSeries{
+		{kpi: &collectors.Containment, now: observation{1, 4, 7}, before: observation{10, 20, 7}},
+		{now: observation{2, 8, 7}},
+		{before: observation{20, 40, 7}},
+	})
+	assert.Equal(t, observation{3, 12, 7}, total.now)
+	assert.Equal(t, observation{30, 60, 7}, total.before)
 }
 
 func TestSummaryKeepsTheEightLargestChangesInEitherDirection(t *testing.T) {
@@ -112,4 +119,32 @@ func TestSummaryKeepsTheEightLargestChangesInEitherDirection(t *testing.T) {
 		got = append(got, list.Verdict, bots, list.Note)
 	}
 	require.Equal(t, []string{"worse", "47825", "", "better", "163", "Showing the 8 most significant changes out of 9."}, got)
+}
+
+func TestChangesAreListedByBotAndNoBotIsCrowdedOut(t *testing.T) {
+	var all []change
+	for i, bot := range "babababaac" {
+		all = append(all, change{Row: Row{Group: []string{string(bot)}}, significance: float64(i - 20)})
+	}
+	worse, _ := mostSignificant(all)
+	bots := ""
+	for i := range worse.changes {
+		bots += worse.changes[i].bot()
+	}
+	require.Equal(t, "bbbbaaac", bots)
+}
+
+func TestIncidentIsDescribedInTheUnitOfItsSteps(t *testing.T) {
+	for want, c := range map[string]struct {
+		step  Step
+		steps stepRange
+	}{
+		"from 09:00 to 12:00 on 30 November":               {hour, stepRange{9, 12}},
+		"from 23:00 on 30 November to 01:00 on 1 December": {hour, stepRange{23, 25}},
+		"from 30 November to 1 December":                   {Day, stepRange{0, 2}},
+		"from 30 November 2026 to 13 December 2026":        {Week, stepRange{0, 2}},
+	} {
+		line := newTimeline(periodOf(t, "2026-11-30", "2026-12-14", pageNow), c.step)
+		assert.Equal(t, want, line.describe(c.steps))
+	}
 }

@@ -31,6 +31,7 @@ type Query struct {
 	Tables     *Query           // a third query, for the report's tables, or nil; Read answers it in Result.Tables
 	Events     *Query           // a fourth query, for the warnings, or nil; Read answers it in Result.Events
 	Channels   *Query           // a query for the table of channels, or nil; Read answers it in Result.Channels
+	Parts      *Query           // a query for locating changes, or nil; Result.parts answers it on demand
 	Releases   collectors.Count // counts releases; if it is not empty, the source should set Result.Releases
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
 
@@ -112,6 +113,7 @@ type Result struct {
 	otherZoneUntil  time.Time                        // the end of the last day that was recorded in another time zone; zero if none was
 	windows         recordedWindows                  // nil unless the source is a History
 	firing          map[alertID][]timetext.TimeRange // when each of the Alerts fired
+	parts           partReader                       // nil if the source cannot answer Query.Parts
 	values          kpiValues
 }
 

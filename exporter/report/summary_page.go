@@ -12,10 +12,8 @@ import (
 
 // summary is the content of the first page of a report, which the text table and the HTML page both show.
 type summary struct {
-	worse, better changeGroup
-	evaluators    changeGroup // the evaluation scores that changed, which are neither better nor worse
-	noChangeNote  string      // set if the periods were compared and no bot has a significant change
-	tables        []Table     // the alerts, the bots, the money saved and the missing data; each has rows, a note or both
+	findings
+	tables []Table // the alerts, the bots, the money saved and the missing data; each has rows, a note or both
 }
 
 // kpiByBot holds the rows of one KPI grouped by bot, regardless of how the report itself is
@@ -27,7 +25,9 @@ type kpiByBot struct {
 	samples map[sampleID]*Row // the sample sizes; nil unless the KPI is tested
 }
 
-// summaryKPIs returns the KPIs that the summary page needs. Each KPI whose changes can be tested
+type sampleID struct{ bot, item string }
+
+// summaryKPIs returns the KPIs that the summary page needs. Each quotient whose changes are tested
 // for statistical significance is followed in the list by an extra KPI that holds its sample size.
 func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 	m := &collectors.Module{}
@@ -37,11 +37,8 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 			if k.Primary || isTested(k) {
 				m.KPIs = append(m.KPIs, *k)
 			}
-			if isTested(k) {
-				cases := collectors.Number(k.Name, "", k.Denominator)
-				cases.GroupBy = k.GroupBy
-				cases.NoDirection = k.NoDirection
-				m.KPIs = append(m.KPIs, cases)
+			if isTested(k) && hasSampleSize(k) {
+				m.KPIs = append(m.KPIs, sampleSizeOf(k))
 			}
 		}
 	}
@@ -53,7 +50,28 @@ func summaryKPIs(catalog []*collectors.Module, v ChatValue) *collectors.Module {
 
 // isTested reports whether the summary tests the KPI's changes for significance. The only list that it
 // tests is the list of evaluators, whose scores have no meaningful total.
-func isTested(k *collectors.KPI) bool { return k.Testable() && hasChartValues(k) }
+func isTested(k *collectors.KPI) bool {
+	isTestable := k.Testable() || k.MinChange > 0 || k.Name == collectors.Chats.Name
+	return isTestable && hasChartValues(k)
+}
+
+func hasSampleSize(k *collectors.KPI) bool { return len(k.Denominator.Series) > 0 }
+
+// sampleSizeOf returns a KPI that counts the denominator of k.
+func sampleSizeOf(k *collectors.KPI) collectors.KPI {
+	cases := collectors.Number(k.Name, "", k.Denominator)
+	cases.GroupBy = k.GroupBy
+	cases.NoDirection = k.NoDirection
+	return cases
+}
+
+func indexSamples(rows []Row) map[sampleID]*Row {
+	samples := map[sampleID]*Row{}
+	for i := range rows {
+		samples[sampleID{rows[i].Group[0], rows[i].Item}] = &rows[i]
+	}
+	return samples
+}
 
 // botRows returns the per-bot rows of each KPI in the summary query.
 func (b *builder) botRows() (list []kpiByBot) {
@@ -61,7 +79,9 @@ func (b *builder) botRows() (list []kpiByBot) {
 	for kpi := 0; kpi < len(b.query.KPIs); kpi++ {
 		k := kpiByBot{KPI: b.query.KPIs[kpi], rows: b.shownRows("", kpi), index: kpi}
 		if isTested(&k.KPI) {
-			kpi++ // see summaryKPIs
+			if hasSampleSize(&k.KPI) { // A count is its own sample size.
+				kpi++ // see summaryKPIs
+			}
 			k.samples = indexSamples(b.shownRows("", kpi))
 		}
 		list = append(list, k)
@@ -82,7 +102,7 @@ func (r *Report) summary() summary {
 	if r.perBot == nil {
 		return summary{}
 	}
-	s := r.significantChanges()
+	s := summary{findings: r.findings}
 	if r.result.RulesEvaluated {
 		s.tables = append(s.tables, r.alerts())
 	}
@@ -117,8 +137,7 @@ func (r *Report) botTable(maxLines int) Table {
 		if !k.Primary || r.omitsMainKPI(&k.KPI) {
 			continue
 		}
-		name, _, _ = strings.Cut(name, " by ")
-		t.Columns = append(t.Columns, TableColumn{Name: name})
+		t.Columns = append(t.Columns, TableColumn{Name: botColumnName(name)})
 		known := map[string][]*Row{}
 		for n := range k.rows {
 			if row := &k.rows[n]; !math.IsNaN(row.Value) {
@@ -135,7 +154,13 @@ func (r *Report) botTable(maxLines int) Table {
 		t.Rows = append(t.Rows, append([]Cell{textCell(bot)}, lines[bot]...))
 	}
 	t.Note = strings.TrimSpace(truncationNote("busiest bots", len(t.Rows), len(bots)) + " " + r.containmentNote())
+	t.changes = r.botChanges(&t)
 	return t
+}
+
+func botColumnName(kpi string) string {
+	name, _, _ := strings.Cut(kpi, " by ")
+	return name
 }
 
 // botCell returns the cell for a bot's values of one KPI, such as its costs in each currency. The first value is the sort key.

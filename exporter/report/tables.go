@@ -29,12 +29,17 @@ type Table struct {
 	allRows             int       // the number of rows before the table was cut to maxTableRows
 	fixedOrder          bool      // readers cannot sort the rows, as in a table that mixes units
 	ofBots              bool      // the first column holds the names of bots
+
+	hasShortNames bool           // the names in the first column are already truncated
+	changes       []columnChange // shown only on the page
+	rowIDs        []string       // the element ID of each row; nil unless "What got worse" can link to the rows
 }
 
 // TableColumn describes a column of a Table.
 type TableColumn struct {
-	Name   string
-	IsText bool // the column holds names rather than numbers
+	Name    string
+	IsText  bool // the column holds names rather than numbers
+	IsMinor bool // a phone hides the column if the table is wide
 }
 
 // Cell is one value of a Table.
@@ -62,7 +67,8 @@ func unlistedColumns(catalog []*collectors.Module) (list []*collectors.Module) {
 	return list
 }
 
-// buildTableQuery sets b.query to request all columns of all breakdowns, for the whole period only.
+// buildTableQuery sets b.query to request all columns of all breakdowns for the whole period. A report with charts, which is
+// shown as a page, also needs the previous period.
 func (b *builder) buildTableQuery(o Options, catalog []*collectors.Module) {
 	columns := &collectors.Module{}
 	for _, module := range catalog {
@@ -73,9 +79,13 @@ func (b *builder) buildTableQuery(o Options, catalog []*collectors.Module) {
 			}
 		}
 	}
+	isPage := o.ChartStep != ""
 	o.ChartStep = ""
 	b.buildQuery(o, []*collectors.Module{columns})
 	b.query.Spans = b.spans
+	if isPage {
+		b.query.Spans = append(b.query.Spans, b.query.Previous)
+	}
 }
 
 // tables arranges the result of buildTableQuery. It omits the breakdowns that have no data.
@@ -89,14 +99,16 @@ func (b *builder) tables(catalog []*collectors.Module) (list []Table, heatmap *[
 		for i := range module.Breakdowns {
 			breakdown := &module.Breakdowns[i]
 			g := b.grid(breakdown, kpi, groups[kpi:kpi+len(breakdown.Columns)])
-			kpi += len(breakdown.Columns)
 			switch {
 			case !slices.ContainsFunc(g.rows, gridRow.hasData):
 			case breakdown.Layout == collectors.WeekHeatmap:
 				heatmap = g.heatmap()
 			default:
-				list = append(list, g.table(module.Title))
+				t := g.table(module.Title)
+				t.changes = b.columnChanges(g, kpi)
+				list = append(list, t)
 			}
+			kpi += len(breakdown.Columns)
 		}
 	}
 	return list, heatmap
@@ -235,6 +247,9 @@ func (g *grid) table(module string) Table {
 			cells = append(cells, Cell{Text: text, Value: v})
 		}
 		t.Rows = append(t.Rows, cells)
+		if g.Splits != nil {
+			t.rowIDs = append(t.rowIDs, rowAnchor(g.Title, row.item))
+		}
 	}
 	return t
 }

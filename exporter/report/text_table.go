@@ -93,8 +93,13 @@ func (s *summary) asTables() (list []Table) {
 		t := comparisonTable(title, true)
 		t.Note = group.note
 		t.fixedOrder = true
+		t.hasShortNames = true
 		for i := range group.changes {
-			t.addComparison(group.changes[i].describe(), &group.changes[i].Row)
+			c := &group.changes[i]
+			t.addComparison(strings.TrimSpace(truncateName(c.name())+" "+c.when), &c.Row)
+			if l := c.location; l != nil {
+				t.addComparison("  mostly in "+truncateName(l.describe())+l.measure(), &l.Row)
+			}
 		}
 		list = append(list, t)
 	}
@@ -118,7 +123,11 @@ func (t *Table) textLines(shown int, notes []string) [][]string {
 	}
 	lines := [][]string{nil, headings}
 	for _, row := range t.Rows[:shown] {
-		line := []string{"  " + truncateName(row[0].Text)}
+		name := row[0].Text
+		if !t.hasShortNames {
+			name = truncateName(name)
+		}
+		line := []string{"  " + name}
 		for _, c := range row[1:] {
 			line = append(line, c.Text)
 		}

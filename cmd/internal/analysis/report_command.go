@@ -85,6 +85,7 @@ func ReportCommand(app *kingpin.Application) (string, cli.Command) {
 		format := flags.Format(in.log.WarnConfig)
 		// CSV and JSON have the breakdowns, as the downloads of /report do, but not again for each day.
 		o.Detailed = format != "table" && !slices.ContainsFunc(o.By, report.IsStep)
+		o.RowsOnly = format != "table" && format != "html"
 		events := in.reportSource(readOptions{})
 		makeReport := func(o report.Options) (*report.Report, error) {
 			if format == "html" {

@@ -1,0 +1,155 @@
+package report
+
+import (
+	"math"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
+
+// Standard deviations by which a KPI must be worse than usual.
+const (
+	slightlyWorse = 0.5 // for a step in the middle of an incident
+	clearlyWorse  = 2.5 // for a single test, which needs no correction
+)
+
+// maxWeeklyFactor limits how much worse the odds can be at the same time of each week. Anything worse is a repeated incident.
+const maxWeeklyFactor = 3
+
+// incident is a range of steps in which a KPI was worse than usual.
+type incident struct {
+	stepRange
+	now, before observation
+	deviations  float64 // by which now is worse than before; 0 if there is no incident
+}
+
+// incidentSearch looks for the incidents of a series in one direction.
+type incidentSearch struct {
+	*kpiSeries
+	timeline  *timeline
+	direction float64       // 1 for a rise, and -1 for a fall
+	earlier   []observation // for each step, the sum of the steps before it
+}
+
+// worstIncident returns the series' most significant incident, which can be too short to show in the value of the whole period.
+func (t *timeline) worstIncident(s *kpiSeries) (worst incident) {
+	search := incidentSearch{kpiSeries: s, timeline: t, earlier: make([]observation, t.steps+1)}
+	for i := range t.steps {
+		search.earlier[i+1] = search.earlier[i].plus(s.spans[i])
+	}
+	for _, search.direction = range s.badDirections() {
+		for _, steps := range search.candidates() {
+			if found := search.test(steps); found.deviations > worst.deviations {
+				worst = found
+			}
+		}
+	}
+	return worst
+}
+
+// usual returns what an incident with the given first step is compared with: the previous period, or else the earlier steps.
+func (s *incidentSearch) usual(first int) observation {
+	if s.before.cases > 0 {
+		return s.before
+	}
+	return s.earlier[first]
+}
+
+// counterpart returns the observation at the same time of an earlier week as a step.
+func (s *incidentSearch) counterpart(step int) observation {
+	t := s.timeline
+	if i := t.counterparts[step]; i >= 0 && s.spans[i].cases > 0 {
+		return s.spans[i]
+	}
+	if t.step != Day || !isWholeDays(t.spans[step]) {
+		return observation{}
+	}
+	for i := step % 7; i < step; i += 7 {
+		if s.spans[i].cases > 0 {
+			return s.spans[i]
+		}
+	}
+	return observation{}
+}
+
+// compareStep returns by how much a step of an incident is worse than usual, both as a stabilized difference and in standard
+// deviations. Both are NaN if the step has too little data, as it may have at night.
+func (s *incidentSearch) compareStep(step, first int) (shift, deviations float64) {
+	now := s.spans[step]
+	before := s.usual(first)
+	size := now.cases
+	if s.isTraffic() {
+		before = s.counterpart(step)
+		size = before.sum
+	}
+	if size < collectors.MinRankedSample {
+		return math.NaN(), math.NaN()
+	}
+	return s.direction * (s.scale.stabilized(now.value()) - s.scale.stabilized(before.value())), s.direction * s.rise(now, before)
+}
+
+// candidates returns the ranges of consecutive bad steps.
+func (s *incidentSearch) candidates() (list []stepRange) {
+	for first := 0; first < s.timeline.steps; first++ {
+		if _, deviations := s.compareStep(first, first); !(deviations >= slightlyWorse) {
+			continue
+		}
+		end := first + 1
+		for ; end < s.timeline.steps; end++ {
+			if _, deviations := s.compareStep(end, first); deviations < slightlyWorse {
+				break
+			}
+		}
+		list = append(list, s.trim(stepRange{first, end}))
+		first = end
+	}
+	return list
+}
+
+// trim removes the steps at both ends that are neither clearly worse than usual nor half as bad as the most significant step.
+func (s *incidentSearch) trim(steps stepRange) stepRange {
+	var peakShift, peakDeviations float64
+	for i := steps.first; i < steps.end; i++ {
+		if shift, deviations := s.compareStep(i, steps.first); deviations > peakDeviations {
+			peakShift = shift
+			peakDeviations = deviations
+		}
+	}
+	trimmed := stepRange{first: steps.end - 1}
+	for i := steps.first; i < steps.end; i++ {
+		if shift, deviations := s.compareStep(i, steps.first); deviations >= min(clearlyWorse, peakDeviations) || shift >= peakShift/2 {
+			trimmed.first = min(trimmed.first, i)
+			trimmed.end = i + 1
+		}
+	}
+	return trimmed
+}
+
+// test returns the incident of the given steps. There is none if the KPI is like this every week, such as on each weekend.
+func (s *incidentSearch) test(steps stepRange) incident {
+	found := incident{stepRange: steps, now: sumOf(s.spans[steps.first:steps.end]), before: s.usual(steps.first)}
+	if !s.matters(found.now, found.before) {
+		return incident{}
+	}
+	found.deviations = s.direction * s.rise(found.now, found.before)
+	var sameTimes observation
+	for i := steps.first; i < steps.end; i++ {
+		if s.spans[i].cases > 0 {
+			sameTimes = sameTimes.plus(s.counterpart(i))
+		}
+	}
+	fromSameTimes := s.direction * s.rise(found.now, sameTimes)
+	if s.isTraffic() {
+		if !s.matters(found.now, sameTimes) {
+			return incident{}
+		}
+		found.before = sameTimes
+		found.deviations = min(found.deviations, fromSameTimes)
+	}
+	// A counterpart with few cases does not differ clearly from anything, so it must also be worse than usual.
+	wasWorse := s.direction*s.rise(sameTimes, found.before) >= slightlyWorse
+	isModerate := math.Abs(s.scale.level(found.now)-s.scale.level(found.before)) < math.Log(maxWeeklyFactor)
+	if wasWorse && isModerate && fromSameTimes < clearlyWorse {
+		return incident{}
+	}
+	return found
+}

@@ -1,0 +1,183 @@
+package report
+
+import (
+	"math"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// allBots is the bot of a kpiSeries that adds up several bots.
+const allBots = ""
+
+// kpiSeries holds the observations of one bot's KPI, which the summary tests for changes.
+type kpiSeries struct {
+	kpi         *collectors.KPI
+	row         Row // for the whole period
+	scale       scale
+	swing       float64 // see deviations
+	now, before observation
+	spans       []observation // for each span of the timeline
+}
+
+func (s *kpiSeries) bot() string { return s.row.Group[0] }
+
+func (s *kpiSeries) isTraffic() bool { return s.kpi.Unit == collectors.UnitCount }
+
+// rise returns by how many standard deviations the KPI has risen.
+func (s *kpiSeries) rise(now, before observation) float64 {
+	return deviations(s.scale, now, before, s.swing)
+}
+
+// badDirections returns 1 if a rise is bad, -1 if a fall is bad, and both if either can be bad.
+func (s *kpiSeries) badDirections() []float64 {
+	switch {
+	case s.kpi.NoDirection:
+		return []float64{1, -1}
+	case s.kpi.LowIsBad || s.isTraffic():
+		return []float64{-1}
+	default:
+		return []float64{1}
+	}
+}
+
+// Traffic and durations drift for harmless reasons, so smaller changes than these do not matter.
+const (
+	minTrafficLoss    = 0.5
+	minDurationFactor = 1.5
+)
+
+// matters reports whether a change has enough cases and is large enough to be listed, should it be significant.
+func (s *kpiSeries) matters(now, before observation) bool {
+	switch {
+	case s.isTraffic():
+		return before.sum >= collectors.MinSampleSize && now.value() <= (1-minTrafficLoss)*before.value()
+	case min(now.cases, before.cases) < collectors.MinSampleSize:
+		return false
+	case s.kpi.Unit == collectors.UnitSeconds:
+		shorter := min(now.value(), before.value())
+		longer := max(now.value(), before.value())
+		return longer >= minDurationFactor*shorter && longer-shorter >= s.kpi.MinChange
+	default:
+		return true
+	}
+}
+
+// allSeries returns the series of each tested KPI and bot. The total of a KPI follows its bots, if there are several.
+func (r *Report) allSeries() (list []*kpiSeries) {
+	for i := range r.perBot {
+		k := &r.perBot[i]
+		if !isTested(&k.KPI) {
+			continue
+		}
+		first := len(list)
+		for n := range k.rows {
+			// The evaluators beyond the limit share one item, whose average also moves when their mix changes.
+			if row := &k.rows[n]; row.Item == "" || row.Item != k.ItemName([]string{metric.Other}) {
+				list = append(list, r.newSeries(k, row))
+			}
+		}
+		if len(list)-first > 1 && len(k.GroupBy) == 0 {
+			list = append(list, totalSeries(list[first:]))
+		}
+	}
+	r.timeline.estimateSwings(list)
+	return list
+}
+
+func (r *Report) newSeries(k *kpiByBot, row *Row) *kpiSeries {
+	s := &kpiSeries{kpi: &k.KPI, row: *row, scale: scaleOf(&k.KPI), spans: make([]observation, len(r.timeline.spans))}
+	s.row.ChartValues = row.ChartValues[:len(r.ChartSpans)]
+	sample := k.samples[sampleID{s.bot(), row.Item}]
+	if sample == nil {
+		return s
+	}
+	observe := func(value, cases float64, span timetext.TimeRange) observation {
+		if !isKnown(value * cases) {
+			return observation{}
+		}
+		if !s.isTraffic() {
+			return observation{value * cases, cases, daysIn(span)}
+		}
+		if _, incomplete := r.result.gap(span); incomplete { // missing data is not lost traffic
+			return observation{}
+		}
+		return observation{value, daysIn(span), daysIn(span)}
+	}
+	s.now = observe(row.Value, sample.Value, r.Period.TimeRange)
+	if !s.isTraffic() || r.Period.hasComparableTraffic() {
+		s.before = observe(row.Previous, sample.Previous, r.Period.Previous(r.Period.TimeRange))
+	}
+	for i, span := range r.timeline.spans {
+		s.spans[i] = observe(row.ChartValues[i], sample.ChartValues[i], span)
+	}
+	return s
+}
+
+// hasComparableTraffic reports whether the period and the previous period have about the same weekdays and times of day.
+func (p Period) hasComparableTraffic() bool {
+	shift := daysIn(timetext.TimeRange{From: p.Previous(p.TimeRange).From, To: p.From})
+	return daysIn(p.TimeRange) >= 7 || math.Round(shift) == 7
+}
+
+// totalSeries adds up the series of several bots.
+func totalSeries(bots []*kpiSeries) *kpiSeries {
+	first := bots[0]
+	total := &kpiSeries{kpi: first.kpi, scale: first.scale, spans: make([]observation, len(first.spans))}
+	total.row = Row{KPI: first.row.KPI, Unit: first.row.Unit, Group: []string{allBots}}
+	for _, s := range bots {
+		total.now = total.merge(total.now, s.now)
+		total.before = total.merge(total.before, s.before)
+		for i := range s.spans {
+			total.spans[i] = total.merge(total.spans[i], s.spans[i])
+		}
+	}
+	total.row.Value = total.shown(total.now)
+	total.row.Previous = total.shown(total.before)
+	return total
+}
+
+// merge adds up two observations of the same time.
+func (s *kpiSeries) merge(a, b observation) observation {
+	sum := a.plus(b)
+	sum.days = max(a.days, b.days)
+	if s.isTraffic() {
+		sum.cases = sum.days
+	}
+	return sum
+}
+
+// shown returns the KPI's value for an observation.
+func (s *kpiSeries) shown(o observation) float64 {
+	if s.isTraffic() {
+		return o.sum
+	}
+	return o.value()
+}
+
+// estimateSwings sets the swing of each series. A few days say little about one KPI, so each KPI is assumed to swing at least as
+// much as all KPIs of its bot do together.
+func (t *timeline) estimateSwings(list []*kpiSeries) {
+	shiftsOfBot := map[string][]dailyShift{}
+	days := make([]observation, len(t.days))
+	for _, s := range list {
+		for i, span := range t.days {
+			days[i] = s.spans[span]
+		}
+		shifts := dailyShifts(s.scale, days)
+		s.swing = estimateSwing(shifts, 2) // The few days of a small bot often vary more than expected.
+		if s.isTraffic() {
+			s.swing = max(s.swing, minTrafficSwing)
+		} else {
+			shiftsOfBot[s.bot()] = append(shiftsOfBot[s.bot()], shifts...)
+		}
+	}
+	swingOfBot := map[string]float64{}
+	for bot, shifts := range shiftsOfBot {
+		swingOfBot[bot] = estimateSwing(shifts, 1)
+	}
+	for _, s := range list {
+		s.swing = max(s.swing, swingOfBot[s.bot()])
+	}
+}

@@ -1,0 +1,103 @@
+package report
+
+import (
+	"fmt"
+	"hash/fnv"
+	"math"
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+)
+
+// columnChange holds the change of one column of a Table.
+type columnChange struct {
+	column string // the name of the column
+	rows   []Row  // the value and the previous value, for each row of the table
+}
+
+// previousTableSpan is the index of the previous period in the spans of Query.Tables.
+const previousTableSpan = 1
+
+// columnChanges returns the changes of a table's main column and of its first rate. The argument firstKPI is the index of the
+// breakdown's first column in b.query.KPIs.
+func (b *builder) columnChanges(g *grid, firstKPI int) (list []columnChange) {
+	if len(b.query.Spans) <= previousTableSpan || b.startsWithFile() || !b.comparable(b.query.Spans...) {
+		return nil
+	}
+	firstRate := slices.IndexFunc(g.Columns, func(c collectors.Column) bool { return c.KPI.Unit == collectors.UnitRatio })
+	for _, i := range slices.Compact([]int{0, max(0, firstRate)}) {
+		k := &g.Columns[i].KPI
+		if b.result.expired.isPartial(k, b.query.Previous, b.window) {
+			continue
+		}
+		absent := math.NaN()
+		if k.Unit == collectors.UnitCount {
+			absent = 0
+		}
+		c := columnChange{column: g.Columns[i].Heading + b.query.windowSuffix(k)}
+		for _, row := range g.rows {
+			missing := b.missingForItem(k, row.item, Pair{})
+			value := b.number(cell{firstKPI + i, 0, row.item}, absent, missing)
+			previous := b.number(cell{firstKPI + i, previousTableSpan, row.item}, absent, missing)
+			c.rows = append(c.rows, Row{Unit: k.Unit, Value: value, Previous: previous})
+		}
+		list = append(list, c)
+	}
+	return list
+}
+
+// botChanges returns the changes of the chats and the costs in a table of bots.
+func (r *Report) botChanges(t *Table) (list []columnChange) {
+	for i := range r.perBot {
+		k := &r.perBot[i]
+		if k.Name != collectors.Chats.Name && k.Unit != collectors.UnitMoney {
+			continue
+		}
+		c := columnChange{column: botColumnName(k.Name)}
+		for _, cells := range t.Rows {
+			// Currencies cannot be added up, so a bot with several currencies has the change of its largest amount.
+			largest := Row{Value: math.NaN(), Previous: math.NaN()}
+			for n := range k.rows {
+				if row := &k.rows[n]; row.Group[0] == cells[0].Text && row.Value >= zeroIfUnknown(largest.Value) {
+					largest = *row
+				}
+			}
+			c.rows = append(c.rows, largest)
+		}
+		list = append(list, c)
+	}
+	return list
+}
+
+// addChangeColumn inserts a column after the column that changed, unless no change is known.
+func (v *tableView) addChangeColumn(c columnChange) {
+	after := slices.IndexFunc(v.Columns, func(column TableColumn) bool { return column.Name == c.column })
+	if after < 0 || !slices.ContainsFunc(c.rows, func(row Row) bool { return row.change() != "" }) {
+		return
+	}
+	column := TableColumn{Name: "Change", IsMinor: c.rows[0].Unit == collectors.UnitCount}
+	v.Columns = slices.Insert(slices.Clone(v.Columns), after+1, column)
+	for i := range v.Rows {
+		row := &c.rows[i]
+		change := cellView{Text: row.change(), Value: formatPlain(row.difference().amount), Previous: FormatValue(row.Unit, row.Previous)}
+		if change.Text != "" && row.Item != "" {
+			change.Text += " " + row.Item
+		}
+		v.Rows[i].Cells = slices.Insert(v.Rows[i].Cells, after+1, change)
+	}
+}
+
+// rowAnchor returns the element ID of a table's row, which is the same on the page of each bot. It is a hash, because different
+// names can have the same anchor.
+func rowAnchor(table, labels string) string {
+	hash := fnv.New64a()
+	fmt.Fprint(hash, joinLabels([]string{table, labels}))
+	return fmt.Sprintf("row-%x", hash.Sum64())
+}
+
+// isLocation reports whether "What got worse" names the row with the given element ID.
+func (r *Report) isLocation(id string) bool {
+	return slices.ContainsFunc(r.findings.worse.changes, func(c change) bool {
+		return c.location != nil && rowAnchor(c.location.split.table, c.location.labels) == id
+	})
+}
