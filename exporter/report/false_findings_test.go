@@ -1,0 +1,213 @@
+package report
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"math"
+	"math/rand/v2"
+	"os"
+	"strconv"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
+)
+
+// usualKPIs holds the cases per chat of each simulated KPI, and its share of bad cases or its seconds.
+var usualKPIs = map[string]struct{ perChat, usual float64 }{
+	"Chats": {1, 0}, "Containment rate": {0.9, 0.2}, "Abandonment rate": {0.9, 0.08}, "Fallback rate": {4, 0.06},
+	"Outreach reply rate": {0.05, 0.7}, "Chat handover rate": {1, 0.11}, "Positive feedback rate": {0.3, 0.2},
+	"CSAT score": {0.15, 0.2}, "Satisfaction rate": {0.15, 0.2}, "Survey response rate": {0.5, 0.7}, "Run success rate": {1, 0.15},
+	"LLM error rate": {5, 0.01}, "Tool error rate": {1, 0.03}, "Guardrail flag rate": {4, 0.02}, "Guardrail block rate": {4, 0.005},
+	"Average bot response time": {3, 2}, "Average LLM latency": {5, 1.5}, "Average handover wait time": {0.1, 120},
+}
+
+// swingingBots is a Source of counts like those of the alert benchmark: the traffic and each KPI differ from day to day, and
+// depend on the time of the week.
+type swingingBots struct {
+	random      *rand.Rand
+	bots        int
+	swings      [2]float64 // the range of the bots' standard deviations from day to day
+	chatsPerDay float64    // if 0, each bot has between 100 and 100,000
+	fault       func(bot int, kpi string, at time.Time) (factor float64)
+}
+
+func isWeekend(at time.Time) bool {
+	return at.Weekday() == time.Saturday || at.Weekday() == time.Sunday
+}
+
+func byTimeOfWeek(office, night, weekend float64) func(time.Time) float64 {
+	return func(at time.Time) float64 {
+		switch {
+		case isWeekend(at):
+			return weekend
+		case at.Hour() >= 8 && at.Hour() < 16:
+			return office
+		default:
+			return night
+		}
+	}
+}
+
+var (
+	trafficRhythms = []func(time.Time) float64{byTimeOfWeek(2.2, 0.6, 0.7), byTimeOfWeek(1, 1, 1), byTimeOfWeek(4, 0.1, 0.1)}
+	oddsRhythms    = []func(time.Time) float64{
+		byTimeOfWeek(1, 1, 1), byTimeOfWeek(1.34, 0.67, 0.9), byTimeOfWeek(0.8, 1.2, 1), byTimeOfWeek(1, 1, 1.5),
+	}
+)
+
+func (s swingingBots) poisson(mean float64) (n float64) {
+	if mean > 50 {
+		return math.Round(mean + math.Sqrt(mean)*s.random.NormFloat64())
+	}
+	for sum := s.random.ExpFloat64(); sum < mean; sum += s.random.ExpFloat64() {
+		n++
+	}
+	return n
+}
+
+// draw returns the numerator and the denominator of a KPI. The factor applies to a duration, or to the odds of a bad case.
+func (s swingingBots) draw(k *collectors.KPI, chats, factor float64) (sum, cases float64) {
+	expected := chats * usualKPIs[k.Name].perChat
+	usual := usualKPIs[k.Name].usual
+	if k.Unit == collectors.UnitSeconds {
+		cases = s.poisson(expected)
+		variance := math.Log1p(3 / max(1, cases))
+		return cases * usual * factor * math.Exp(math.Sqrt(variance)*s.random.NormFloat64()-variance/2), cases
+	}
+	share := usual * factor / (usual*factor + 1 - usual)
+	bad := s.poisson(expected * share)
+	good := s.poisson(expected * (1 - share))
+	switch {
+	case k.Unit == collectors.UnitScore:
+		return 2*bad + 4.7*good, bad + good
+	case k.LowIsBad:
+		return good, bad + good
+	default:
+		return bad, bad + good
+	}
+}
+
+func (s swingingBots) Read(_ context.Context, q *Query) (*Result, error) {
+	result := &Result{Summary: &Result{}}
+	for bot := range s.bots {
+		s.simulateBot(bot, q.Summary, result.Summary)
+	}
+	return result, nil
+}
+
+func (s swingingBots) simulateBot(bot int, q *Query, result *Result) {
+	size := cmp.Or(s.chatsPerDay, 100*math.Pow(1000, s.random.Float64()))
+	swing := s.swings[0] + (s.swings[1]-s.swings[0])*s.random.Float64()
+	traffic := trafficRhythms[s.random.IntN(len(trafficRhythms))]
+	odds := oddsRhythms[s.random.IntN(len(oddsRhythms))]
+	step := 8 * time.Hour
+	if q.Period.Length() <= 24*time.Hour {
+		step = time.Hour
+	}
+	for kpi := range q.KPIs {
+		k := &q.KPIs[kpi]
+		if _, ok := usualKPIs[k.Name]; !ok || k.Description == "" { // a KPI without a description is a sample size
+			continue
+		}
+		sums, cases := []float64{0}, []float64{0} // running totals
+		var chats, ofDay float64
+		for at := q.Previous.From; at.Before(q.Period.To); at = at.Add(step) {
+			if at.Hour() == 0 {
+				chats = size * step.Hours() / 24 * (1 + 0.08*s.random.NormFloat64())
+				ofDay = math.Exp(swing * s.random.NormFloat64())
+			}
+			factor := ofDay * odds(at)
+			if s.fault != nil {
+				factor *= s.fault(bot, k.Name, at)
+			}
+			sum, n := s.draw(k, chats*traffic(at), factor)
+			sums = append(sums, sums[len(sums)-1]+sum)
+			cases = append(cases, cases[len(cases)-1]+n)
+		}
+		for i, span := range q.Spans {
+			from, to := span.From.Sub(q.Previous.From)/step, span.To.Sub(q.Previous.From)/step
+			c := cell{kpi, i, strconv.Itoa(bot)}
+			if k.Unit != collectors.UnitCount {
+				result.put(c, (sums[to]-sums[from])/(cases[to]-cases[from]))
+				c.kpi++
+			}
+			result.put(c, cases[to]-cases[from])
+		}
+	}
+}
+
+// simulationSettings returns the number of reports for each case and a random source, from FINDINGS_RUNS and FINDINGS_SEED.
+func simulationSettings(t *testing.T) (runs int, random *rand.Rand) {
+	t.Helper()
+	runs, err := strconv.Atoi(cmp.Or(os.Getenv("FINDINGS_RUNS"), "10"))
+	require.NoError(t, err)
+	seed, err := strconv.ParseUint(cmp.Or(os.Getenv("FINDINGS_SEED"), "1"), 10, 64)
+	require.NoError(t, err)
+	return runs, rand.New(rand.NewPCG(seed, 0))
+}
+
+func TestUneventfulPeriodsRarelyHaveAFinding(t *testing.T) {
+	testutil.Slow(t)
+	runs, random := simulationSettings(t)
+	periods := [][3]string{{"days", "2026-11-10", "2026-11-10"}, {"weeks", "2026-11-09", "2026-11-15"}, {"months", "2026-11", "2026-11"}}
+	var reports, allFlagged int
+	for _, swings := range [][2]float64{{0.08, 0.08}, {0.05, 0.3}} {
+		for _, bots := range []int{2, 40} {
+			for _, period := range periods {
+				flagged := 0
+				for range runs {
+					s := chartedReport(t, swingingBots{random: random, bots: bots, swings: swings}, period[1], period[2]).summary()
+					flagged += min(1, len(s.worse.changes)+len(s.better.changes))
+				}
+				name := fmt.Sprintf("swings %v, %d bots, %s", swings, bots, period[0])
+				t.Logf("%s: %.1f%%", name, 100*float64(flagged)/float64(runs))
+				if runs >= 200 { // Fewer reports are meaningful only together.
+					assert.LessOrEqual(t, 100*flagged, 5*runs, name)
+				}
+				reports += runs
+				allFlagged += flagged
+			}
+		}
+	}
+	assert.LessOrEqual(t, 100*allFlagged, 5*reports)
+}
+
+// The smallest faults show the limits of the test, and need not be listed.
+func TestFaultsOfSwingingBotsAreListed(t *testing.T) {
+	testutil.Slow(t)
+	runs, random := simulationSettings(t)
+	for _, c := range []struct {
+		kpi                 string
+		chats, factor       float64
+		days, wantedPercent int
+	}{
+		{"Average bot response time", 1000, 10, 7, 90}, {"LLM error rate", 1000, 20, 1, 90},
+		{"Abandonment rate", 1000, 2.3, 7, 90}, {"Abandonment rate", 1000, 4, 3, 90},
+		{"Abandonment rate", 1000, 4, 1, 0}, {"Abandonment rate", 1000, 2.3, 3, 0}, {"Abandonment rate", 1000, 2.3, 1, 0},
+		{"Abandonment rate", 1000, 1.3, 7, 0}, {"Abandonment rate", 100, 2.3, 7, 0},
+	} {
+		source := swingingBots{random: random, bots: 2, swings: [2]float64{0.08, 0.08}, chatsPerDay: c.chats}
+		source.fault = func(bot int, kpi string, at time.Time) float64 {
+			if bot == 0 && kpi == c.kpi && at.Day() >= 9 && at.Day() < 9+c.days {
+				return c.factor
+			}
+			return 1
+		}
+		listed := 0
+		for range runs {
+			for _, found := range chartedReport(t, source, "2026-11-09", "2026-11-15").summary().worse.changes {
+				if found.bot() == "0" && found.KPI == c.kpi {
+					listed++
+				}
+			}
+		}
+		t.Logf("%s × %v for %d days at %v chats a day: %d%% listed", c.kpi, c.factor, c.days, c.chats, 100*listed/runs)
+		assert.GreaterOrEqual(t, 100*listed, c.wantedPercent*runs)
+	}
+}
