@@ -147,7 +147,7 @@ func TestLocationLinksToItsRowOrChannel(t *testing.T) {
 		r := chartedReport(t, source, "2026-03-09", "2026-03-15")
 		address, err := url.Parse(r.page(controls.view(timetext.TimeRange{})).Overview.Changes[0].Entries[0].Location.URL)
 		require.NoError(t, err)
-		assert.Equal(t, query, address.RawQuery)
+		assert.Equal(t, query+"&from=2026-03-11&to=2026-03-13", address.RawQuery)
 		r = mustMake(t, source, Options{Period: r.Period, Bot: "shop", Channel: address.Query().Get("channel")}.Charted())
 		assert.Contains(t, render(t, func(w io.Writer) error { return r.Page(w, controls) }), ` id="`+address.Fragment+`"`)
 	}

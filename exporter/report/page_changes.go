@@ -25,6 +25,7 @@ type changeEntry struct {
 	Value, Previous string
 	Change          changeView
 	URL             string // where the page has more about the change; may be empty
+	StartURL        string // the report on the first day of an incident; may be empty
 	Command         string // see WhyCommand
 	StartsBot       bool   // the entry is the first of its bot
 	Location        *locationEntry
@@ -67,6 +68,7 @@ func (b *pageBuilder) changeList(title, verdict string, group changeGroup) chang
 		switch verdict {
 		case "worse":
 			entry.URL = cmp.Or(b.urlOfChart(c), b.urlOfFigure(c))
+			entry.StartURL = b.urlOfStart(c)
 			entry.Command = b.whyCommand(c)
 			entry.Location = b.locationEntry(c)
 			list.HasCommands = list.HasCommands || entry.Command != ""
@@ -100,15 +102,38 @@ func (b *pageBuilder) urlOfLocation(c *change) string {
 		if b.controls == nil {
 			return "#" + id
 		}
-		return b.controls.urlOfBot(c.bot()) + "#" + id
+		return b.requestOf(c, c.steps).url("") + "#" + id
 	}
 	if b.controls == nil || l.split.table != "" {
 		return ""
 	}
-	request := b.controls.request
-	request.Bot = c.bot()
+	request := b.requestOf(c, c.steps)
 	request.Channel = l.labels
 	return request.url("") + "#" + chartAnchor(c.KPI)
+}
+
+// isOfWholeDays reports whether a change is an incident in steps of a day or more, which a page can select by their dates.
+func (b *pageBuilder) isOfWholeDays(c *change) bool {
+	return c.when != "" && clockSteps[b.timeline.step] == 0
+}
+
+// requestOf selects the bot of a change. For an incident, it also selects the given steps, so that the other days do not dilute
+// the values.
+func (b *pageBuilder) requestOf(c *change, steps stepRange) Controls {
+	request := b.controls.request
+	request.Bot = c.bot()
+	if b.isOfWholeDays(c) {
+		request.selectDays(b.timeline.spanOf(steps))
+	}
+	return request
+}
+
+// urlOfStart returns the address of the report on an incident's first step, or "" if there is no such page.
+func (b *pageBuilder) urlOfStart(c *change) string {
+	if b.controls == nil || !b.isOfWholeDays(c) {
+		return ""
+	}
+	return b.requestOf(c, stepRange{c.steps.first, c.steps.first + 1}).url("")
 }
 
 func (b *pageBuilder) whyCommand(c *change) string {
@@ -166,7 +191,7 @@ func (b *pageBuilder) changeCharts(changes []change, drawn []*chart) (list []*ch
 		}
 		trend.ID = id
 		if len(b.bots) > 1 {
-			trend.Title = c.bot() + ": " + c.KPI
+			trend.Title = c.botName() + ": " + c.KPI
 		}
 		list = append(list, trend)
 	}

@@ -119,3 +119,27 @@ func TestFileLinksOnlyToFiguresThatItShows(t *testing.T) {
 	better[0].KPI = "KPI without a figure"
 	assert.Empty(t, b.urlOfFigure(&better[0]))
 }
+
+func TestIncidentLinksToItsOwnDays(t *testing.T) {
+	controls := Controls{From: "2026-03-09", To: "2026-03-15", Now: pageNow}
+	r := failingCalls(t, Pair{}, map[string][7]int{"shop": {10, 10, 90, 90, 10, 10, 10}})
+	b := newPageBuilder(r, controls.view(timetext.TimeRange{}))
+	c := r.summary().worse.changes[0]
+	c.location = &location{split: &split{}, labels: "web"}
+
+	assert.Contains(t, b.urlOfLocation(&c), "bot=shop&channel=web&from=2026-03-11&to=2026-03-12#")
+	page := render(t, func(w io.Writer) error { return r.Page(w, controls) })
+	assert.Regexp(t, `bot=shop&amp;from=2026-03-11&amp;to=2026-03-11"[^>]*>from 11 to 12 March</a>`, page)
+}
+
+func TestChartOfABotMarksOnlyItsOwnReleases(t *testing.T) {
+	r := failingCalls(t, Pair{}, badWeekAndBadDay)
+	at := r.Period.From.Add(time.Hour)
+	r.Releases = []Release{{failingBot, at}, {otherFailingBot, at}}
+	for _, c := range r.summary().worse.changes {
+		marks := r.chart(&c.series.row).Releases
+		require.Len(t, marks, 1)
+		assert.Contains(t, fmt.Sprint(marks), c.bot())
+	}
+	assert.Len(t, r.page(nil).Overview.Charts[0].Releases, 2)
+}

@@ -128,7 +128,7 @@ func (r *Report) chart(row *Row) *chart {
 			c.Dates = append(c.Dates, mark{p.X, r.ChartSpans[i].From.Format(r.stepLayouts().axis)})
 		}
 	}
-	c.Releases = r.releaseMarks(x)
+	c.Releases = r.releaseMarks(row, x)
 	return c
 }
 
@@ -143,8 +143,7 @@ func (b *pageBuilder) chart(row *Row) *chart {
 		request.Bot = row.Group[0]
 	}
 	for i, span := range b.ChartSpans {
-		request.From = span.From.Format(time.DateOnly)
-		request.To = span.To.Add(-time.Nanosecond).Format(time.DateOnly)
+		request.selectDays(span)
 		isThisReport := request.From == b.controls.From && request.To == b.controls.To
 		if c.Steps[i].Known && !isThisReport {
 			c.Steps[i].URL = request.url("")
@@ -154,9 +153,13 @@ func (b *pageBuilder) chart(row *Row) *chart {
 	return c
 }
 
-// releaseMarks returns a mark for each release. x converts a number of steps to a position.
-func (r *Report) releaseMarks(x func(steps float64) float64) (list []mark) {
+// releaseMarks returns a mark for each release of the row's bots. x converts a number of steps to a position.
+func (r *Report) releaseMarks(row *Row, x func(steps float64) float64) (list []mark) {
+	isOfOneBot := len(row.Group) == 1 && slices.Contains(r.bots, row.Group[0])
 	for _, release := range r.Releases {
+		if isOfOneBot && release.Bot != row.Group[0] {
+			continue
+		}
 		for i, span := range r.ChartSpans {
 			if !release.At.Before(span.From) && release.At.Before(span.To) {
 				list = append(list, mark{x(float64(i) + float64(release.At.Sub(span.From))/float64(span.To.Sub(span.From))),

@@ -73,6 +73,12 @@ func (c Controls) view(selected timetext.TimeRange) *controlsView {
 	return v
 }
 
+// selectDays selects the days that a span touches.
+func (c *Controls) selectDays(span timetext.TimeRange) {
+	c.From = span.From.Format(time.DateOnly)
+	c.To = span.To.Add(-time.Nanosecond).Format(time.DateOnly)
+}
+
 // URLOfForm returns the address to which a submitted form leads, or "" if the query does not come from a form with date fields. Those
 // fields cannot hold a relative period, so the address has the original period unless the user has edited the dates.
 func URLOfForm(query url.Values) string {

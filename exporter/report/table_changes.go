@@ -81,7 +81,7 @@ func (v *tableView) addChangeColumn(c columnChange) {
 		row := &c.rows[i]
 		change := cellView{Text: row.change(), Value: formatPlain(row.difference().amount), Previous: FormatValue(row.Unit, row.Previous)}
 		if change.Text != "" && row.Item != "" {
-			change.Text += " " + row.Item
+			change.Text += " in " + row.Item
 		}
 		v.Rows[i].Cells = slices.Insert(v.Rows[i].Cells, after+1, change)
 	}
