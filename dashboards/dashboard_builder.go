@@ -143,9 +143,7 @@ func (b *board) build() (Dashboard, error) {
 		b.addUserWindowVariable()
 		b.addCompareVariable()
 	}
-	if b.uses(variableName(smoothing)) {
-		b.addSmoothingVariable()
-	}
+	b.addWindowVariables()
 	b.addAnnotations()
 	b.assignIDs()
 	if err := errors.Join(b.errs...); err != nil {

@@ -78,7 +78,7 @@ var labelVariable = regexp.MustCompile(`\$[a-z_]+|\$\{[a-z_]+:regex\}`)
 func (v View) Fill(expr string) string {
 	seconds := func(d time.Duration) string { return fmt.Sprintf("%ds", int64(d/time.Second)) }
 	compare := cmp.Or(v.Compare, 7*day)
-	trailing := cmp.Or(v.Smoothing, max(minAutoSmoothing, roundStep(v.Range/windowsPerRange)))
+	trailing := cmp.Or(v.Smoothing, autoSmoothing.in(v.Range))
 	ends := []string{
 		"@ " + promql.Start + " offset " + string(compareOffset), "offset " + seconds(v.Range+compare),
 		"@ " + promql.Start, "offset " + seconds(v.Range), "@ " + promql.End, "@ end()",
@@ -88,7 +88,7 @@ func (v View) Fill(expr string) string {
 	}
 	expr = strings.NewReplacer(append(ends,
 		string(userWindow), "7d", string(compareOffset), seconds(compare), string(promql.Range), seconds(v.Range),
-		string(promql.Interval), seconds(v.Step), string(smoothing), seconds(trailing),
+		string(promql.Interval), seconds(v.Step), string(smoothing), seconds(trailing), string(outageWindow), seconds(autoOutage.in(v.Range)),
 	)...).Replace(expr)
 	return labelVariable.ReplaceAllString(expr, ".*")
 }

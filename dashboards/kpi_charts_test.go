@@ -67,7 +67,7 @@ func TestChartsReadEveryStepInFull(t *testing.T) {
 					continue
 				}
 				charts++
-				if strings.Contains(q.Expr, string(smoothing)) {
+				if strings.Contains(q.Expr, string(smoothing)) || strings.Contains(q.Expr, string(outageWindow)) {
 					assertWindowsOverlap(t, &p, q.Expr)
 					continue
 				}

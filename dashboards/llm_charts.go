@@ -1,6 +1,8 @@
 package dashboards
 
 import (
+	"fmt"
+
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 
@@ -14,6 +16,13 @@ import (
 // minTrendSample, because one of the many lines would always have a high rate by chance.
 const minTrendCalls = 10
 
+// outageRate is the error rate above which a chart also draws the rate in a short window. Smoothing would flatten a
+// brief outage, but the short window alone has too few calls of a small bot.
+const outageRate = 0.1
+
+// outageSuffix ends the legend of the rate in the short window.
+const outageSuffix = " (" + string(outageWindow) + ")"
+
 // errorRateChart charts the error rate that a baseline learns, with one line for each bot and each value of the
 // given labels that has had errors.
 func (b *board) errorRateChart(title, description string, baseline *collectors.Baseline, labels ...metric.Label) *panel {
@@ -21,14 +30,17 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 	by := append([]metric.Label{metric.Bot}, labels...)
 	subject := append([]metric.Label{metric.Bot}, baseline.Per...)
 	// These queries read every sample, because the series of an error begins with the outage.
-	failed := b.scope.Count(k.Numerator, smoothing, "", by...)
+	failed := func(w promql.Window) promql.Expr { return b.scope.Count(k.Numerator, w, "", by...) }
 	// The failed calls select the providers and models, so the query for all calls needs no such filters.
-	all := b.withoutFilters().Count(k.Denominator, smoothing, "", by...)
+	all := func(w promql.Window) promql.Expr { return b.withoutFilters().Count(k.Denominator, w, "", by...) }
+	rate := func(w promql.Window) promql.Expr { return failed(w).Div(all(w).Where(">=", minTrendCalls)) }
+	outageNote := fmt.Sprintf(" Shaded areas show the rate over only %s, where that exceeds %v%%.", outageWindow, 100*outageRate)
 
-	p := b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+usualNote).set(unit(unitShare)).
-		series(legendOf(by...), failed.Div(all.Where(">=", minTrendCalls))).
-		latest(latestPoint+", "+legendOf(by...), failed.Per(all), notInLegend()).
+	p := b.trend(title, description+trailingNote+minSampleNote(minTrendCalls, k)+outageNote+usualNote).set(unit(unitShare)).
+		series(legendOf(by...), rate(smoothing)).
+		latest(latestPoint+", "+legendOf(by...), failed(smoothing).Per(all(smoothing)), notInLegend()).
 		series(usualLine+", "+legendOf(subject...), b.usual(baseline, subject...), color(positive), dashes(), notInLegend()).
+		series(legendOf(by...)+outageSuffix, rate(outageWindow).Where(">", outageRate), custom("fillOpacity", 25), custom("lineWidth", 1)).
 		withThresholds(k)
 	// The legend names the worst line first, even if its outage has ended.
 	options[timeseries.Options](p).Legend = common.VizLegendOptions{

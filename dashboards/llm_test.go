@@ -65,7 +65,8 @@ func TestLLMDashboardNamesTheFailingProvider(t *testing.T) {
 		llmSeries(calls, 0, 9, outage, "provider", "openai", "model", "m", "error", "503"),
 		llmSeries(calls, 10, 10, outage, "provider", "azure", "model", "m"),
 	}
-	require.InDeltaMapValues(t, map[string]float64{"shop openai m": 0.9, latestPoint + ", shop openai m": 0.9}, latestLLMValues(t, llmErrorChart, data), 0.01)
+	want := map[string]float64{"shop openai m": 0.9, "shop openai m" + outageSuffix: 0.9, latestPoint + ", shop openai m": 0.9}
+	require.InDeltaMapValues(t, want, latestLLMValues(t, llmErrorChart, data), 0.01)
 }
 
 // All calls fail for an hour, at each position within a step of three hours.
@@ -78,6 +79,25 @@ func TestWeekOfLLMErrorsShowsAnOutageOfAnHour(t *testing.T) {
 		h.Load(t, time.Minute, fmt.Sprintf(`bot_llm_calls_total{bot="shop",provider="p",model="m",error="503"} 0x%d 0+1x59 60x%d`, start-1, rest))
 		lines := chartLines(t, chart, h, 7*day, llmHistoryEnd, ".*")
 		require.Greater(t, slices.Max(lines["shop p m"]), 0.15, "the outage begins in minute %d", start)
+		require.Greater(t, slices.Max(lines["shop p m"+outageSuffix]), 0.3, "the outage begins in minute %d", start)
+	}
+}
+
+// Nine of ten calls fail for 25 minutes, at each position within a step.
+func TestDayOfErrorsShowsABriefOutage(t *testing.T) {
+	for _, c := range []struct{ title, series, legend string }{
+		{llmErrorChart, `bot_llm_calls_total{bot="shop",provider="p",model="m"`, "shop p m"},
+		{"Tool error rate (all models)", `bot_tool_calls_total{bot="shop",tool="search"`, "shop search"},
+	} {
+		chart := findPanel(t, allDashboards(t), "bot-llm", c.title)
+		for start := 600; start < 610; start++ {
+			var h promtest.History
+			h.Load(t, time.Minute, fmt.Sprintf(`%s} 0+10x%d %d+1x24 %d+10x900`, c.series, start-1, 10*start, 10*start+25))
+			h.Load(t, time.Minute, fmt.Sprintf(`%s,error="503"} 0x%d 0+9x24 225x900`, c.series, start-1))
+			outage := func(end time.Time) []float64 { return chartLines(t, chart, h, day, end, ".*")[c.legend+outageSuffix] }
+			require.Greater(t, slices.Max(outage(time.Unix(0, 0).Add(day))), 0.65, "%s from minute %d", c.title, start)
+			require.Empty(t, outage(time.Unix(int64(60*start), 0)), "%s before minute %d", c.title, start)
+		}
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 
 	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 
+	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 )
 
@@ -50,20 +51,42 @@ func (b *board) addCompareVariable() {
 	b.addOptionalVariable(v)
 }
 
-// By default, trends have a window of three hours in a day, and of six hours in a week. That evens out
-// chance at 1,000 chats a day, and keeps an outage of an hour visible.
-const (
-	minAutoSmoothing = 3 * time.Hour
-	windowsPerRange  = 28
+// autoWindow is a trailing window that grows with the time range.
+type autoWindow struct {
+	variable promql.Window
+	shortest time.Duration
+	perRange int32
+}
+
+var (
+	// autoSmoothing is three hours in a day, and six hours in a week. That evens out chance at 1,000 chats a day.
+	autoSmoothing = autoWindow{smoothing, 3 * time.Hour, 28}
+	// autoOutage is 30 minutes in a day, and three hours in a week.
+	autoOutage = autoWindow{outageWindow, 15 * time.Minute, maxPoints}
 )
 
-// addSmoothingVariable adds the variable for the trailing window of trends, which the links of alerts set.
-func (b *board) addSmoothingVariable() {
-	const windows = "20m,1h,3h,8h,1d,3d,7d"
-	name := variableName(smoothing)
-	b.addVariable(dashboard.VariableModel{
-		Type: dashboard.VariableTypeInterval, Name: name, Label: new("Smoothing"), Query: stringQuery(windows),
-		Auto: new(true), AutoMin: new(rules.Duration(minAutoSmoothing).String()), AutoCount: new(int32(windowsPerRange)),
+// in returns the window that Grafana calculates for a time range of the given length.
+func (w autoWindow) in(length time.Duration) time.Duration {
+	return max(w.shortest, roundStep(length/time.Duration(w.perRange)))
+}
+
+func (w autoWindow) model() dashboard.VariableModel {
+	name := variableName(w.variable)
+	return dashboard.VariableModel{
+		Type: dashboard.VariableTypeInterval, Name: name, Query: stringQuery("20m,1h,3h,8h,1d,3d,7d"),
+		Auto: new(true), AutoMin: new(rules.Duration(w.shortest).String()), AutoCount: &w.perRange,
 		Current: option("auto", "$__auto_interval_"+name), Refresh: new(dashboard.VariableRefreshOnTimeRangeChanged),
-	})
+	}
+}
+
+// addWindowVariables adds the variables for the trailing windows that the panels use. The links of alerts set "Smoothing".
+func (b *board) addWindowVariables() {
+	if v := autoSmoothing.model(); b.uses(v.Name) {
+		v.Label = new("Smoothing")
+		b.addVariable(v)
+	}
+	if v := autoOutage.model(); b.uses(v.Name) {
+		v.Hide = new(dashboard.VariableHideHideVariable)
+		b.addVariable(v)
+	}
 }

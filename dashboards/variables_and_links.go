@@ -14,11 +14,12 @@ import (
 )
 
 // Dashboard variables that hold durations: the rolling window for unique users, the offset of
-// the comparison period, and the trailing window of trends.
+// the comparison period, and the trailing windows of trends and of outages.
 const (
 	userWindow    promql.Window = "$window"
 	compareOffset promql.Window = "$compare"
 	smoothing     promql.Window = "$smoothing"
+	outageWindow  promql.Window = "$outage"
 )
 
 // Texts for panel titles and legends.
