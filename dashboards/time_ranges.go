@@ -37,17 +37,25 @@ func (p *panel) atPresent() *panel {
 
 // addCompareVariable adds the variable for the offset of the comparison period. Its default is the length of the time
 // range, rounded up to whole weeks, so that both periods have the same weekdays and do not overlap.
+//
+// On every refresh, Grafana selects the first option if the selected option is gone. The default therefore sorts first,
+// and its value is in weeks, so that it never equals a fixed option. The fixed options keep the values of bookmarks.
 func (b *board) addCompareVariable() {
 	const (
 		// A week in which the clocks go back has 3600 seconds more.
-		days       = `count_values("option", 7 * clamp_min(ceil(vector(($__range_s - 3600) / 604800)), 1))`
-		wholeWeeks = `label_replace(` + days + `, "option", "${1}d=$1 days earlier", "option", "(.+)")`
-		previous   = `label_replace(vector(1), "option", "$__range=previous period", "", "")`
+		weeks      = `count_values("option", clamp_min(ceil(vector(($__range_s - 3600) / 604800)), 1))`
+		wholeWeeks = `label_replace(` + weeks + `, "option", "${1}w=${1}w earlier", "option", "(.+)")`
+		// This yields the text $__range. The escape stops Grafana from expanding it before a panel uses it.
+		wholeRange = `$$\x5f_range`
 	)
-	v := queryVariable(variableName(compareOffset), "query_result("+wholeWeeks+" or "+previous+")")
+	query := wholeWeeks
+	for _, fixed := range []string{"7d=last week", "1d=previous day", wholeRange + "=previous period"} {
+		query += ` or label_replace(vector(1), "option", "` + fixed + `", "option", "")`
+	}
+	v := queryVariable(variableName(compareOffset), "query_result("+query+")")
 	v.Label = new("Compare with")
-	v.Regex = new(`/"(?<value>\w+)=(?<text>.+)"/`)
-	v.Current = option("7 days earlier", "7d")
+	v.Regex = new(`/"(?<value>[^=]+)=(?<text>.+)"/`)
+	v.Current = option("1w earlier", "1w")
 	b.addOptionalVariable(v)
 }
 

@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -37,9 +38,11 @@ func TestComparisonPeriodDoesNotOverlapTheRange(t *testing.T) {
 			require.NotNil(t, m, s.Metric)
 			offsets[m[option.SubexpIndex("text")]] = m[option.SubexpIndex("value")]
 		}
+		weeks := fmt.Sprint(days/7, "w")
 		assert.Equal(t, map[string]string{
-			fmt.Sprint(days, " days earlier"): fmt.Sprint(days, "d"), "previous period": fmt.Sprintf("%.0fs", length.Seconds()),
+			weeks + " earlier": weeks, "last week": "7d", "previous day": "1d", "previous period": "$__range",
 		}, offsets)
+		assert.Equal(t, weeks+" earlier", slices.Sorted(maps.Keys(offsets))[0], "Grafana falls back to the first option")
 	}
 }
 
