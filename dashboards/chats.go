@@ -68,7 +68,7 @@ func chatsBoard(b *board) {
 		b.linkToBreakdowns(b.rateTrend(collectors.FallbackRate)).withUsual(b.usual(collectors.FallbackBaseline)).noValue(noFallback),
 		b.rateTrend(collectors.AbandonedChats).withUsual(b.usual(collectors.AbandonmentBaseline)).noValue(noClosedChats),
 		b.lines("User messages and replies", "Number of user messages, and of the bot's replies to them. If messages continue while "+
-			"replies stop, the bot is not responding. Greetings and proactive messages are not replies."+lastStepNote).
+			"replies stop, the bot is not responding. Greetings and proactive messages are not replies.").
 			series("user messages", b.perStep(collectors.MessagesOfUsers), color(second)).
 			series("bot replies", b.perStep(count(collectors.TimeToAnswer.Denominator)), color(primary)).
 			watchedBy("BotSilent").noValue(noMessage),

@@ -83,7 +83,7 @@ func handoverBoard(b *board) {
 		b.linkToBreakdowns(b.handoverTrend()).watchedBy("BotHandoverFell"),
 		b.quantileTrend("Handover wait time", "the time that users wait for a human agent", collectors.WaitForOperator).noValue(noAccepted),
 		b.longestWaitChart(),
-		b.bars("Accepted and missed handovers", "Number of waits for a human agent that ended. A handover is missed if the chat closed "+
+		b.lines("Accepted and missed handovers", "Number of waits for a human agent that ended. A handover is missed if the chat closed "+
 			"before a human agent joined.").
 			series("missed", b.perStep(missed), color(negative)).
 			series("accepted", b.perStep(countAll(collectors.HandoverWait)), color(neutral)).

@@ -36,6 +36,25 @@ func (b *board) perStep(k collectors.KPI, by ...metric.Label) promql.Expr {
 // lastInStep returns the last value that a query of gauges had in each step of a chart.
 func lastInStep(e promql.Expr) promql.Expr { return e.Over("last_over_time", promql.Interval, "1m") }
 
+// withTrailingSteps makes each point of a chart cover the step before it, so that a change never appears before its cause.
+func (p *panel) withTrailingSteps() *panel {
+	*p.Description += "\n\nEach point covers the step before it. The large dot covers one step up to the end of the time range."
+	p.trailing = true
+	return p
+}
+
+// latestStep starts the legend of the dot that ends a line of trailing steps.
+const latestStep = "latest, "
+
+// trailingSeries adds a line of trailing steps, and a dot for the newest data that the line omits.
+func (p *panel) trailingSeries(name string, e promql.Expr, fields ...field) *panel {
+	p.query(name, false, "", e.Trailing(), fields...)
+	if !e.LooksAhead() {
+		return p // the comparison period needs no dot
+	}
+	return p.latest(latestStep+name, e.Trailing(), append(slices.Clone(fields), notInLegend())...)
+}
+
 // countTrend charts a count, and its values in the comparison period.
 func (b *board) countTrend(k collectors.KPI) *panel {
 	return b.bars(k.Name+" over time", k.Description).series(lowerFirst(k.Name), b.perStep(k), color(primary)).withComparison(k)

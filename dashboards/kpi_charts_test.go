@@ -8,6 +8,7 @@ import (
 	"testing"
 	"time"
 
+	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
@@ -164,6 +165,21 @@ func TestAxesOfSharesHaveASoftMaximum(t *testing.T) {
 			if c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig); ok && *p.FieldConfig.Defaults.Unit == unitShare {
 				require.NotNil(t, c.AxisSoftMax, *p.Title)
 				assert.LessOrEqual(t, *c.AxisSoftMax, 1.0, *p.Title)
+			}
+		}
+	}
+}
+
+func TestLinesAndChartsOfAlertsNeverReadAhead(t *testing.T) {
+	for _, d := range allDashboards(t) {
+		for _, p := range d.Panels {
+			c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig)
+			if !ok || *c.DrawStyle == common.GraphDrawStyleBars && len(p.Alerts) == 0 {
+				continue
+			}
+			assert.Equal(t, new(common.LineInterpolationStepAfter), c.LineInterpolation, "%s: %s", d.UID, *p.Title)
+			for _, q := range p.Queries() {
+				assert.NotContains(t, q.Expr, promql.NextStep, "%s: %s", d.UID, *p.Title)
 			}
 		}
 	}

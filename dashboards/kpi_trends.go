@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/grafana/grafana-foundation-sdk/go/common"
 	"github.com/grafana/grafana-foundation-sdk/go/timeseries"
@@ -68,8 +69,8 @@ func (p *panel) withUsual(e promql.Expr) *panel {
 // latest adds a dot at the very end of the time range. Grafana rounds that end down to a whole step, so
 // a line alone would omit the newest data.
 func (p *panel) latest(name string, e promql.Expr, fields ...field) *panel {
-	dot := []field{color(plain), custom("drawStyle", common.GraphDrawStylePoints), custom("pointSize", 8)}
-	return p.instant(name, e, append(dot, fields...)...)
+	dot := []field{custom("drawStyle", common.GraphDrawStylePoints), custom("pointSize", 8)}
+	return p.instant(name, e, slices.Concat([]field{color(plain)}, fields, dot)...)
 }
 
 // faint draws the comparison period behind a trend.

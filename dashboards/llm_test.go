@@ -50,8 +50,12 @@ func latestLLMValues(t *testing.T, title string, data promtest.History) map[stri
 	v, err := chart.View(3*time.Hour, llmHistoryEnd.Add(-time.Second))
 	require.NoError(t, err)
 	v.Smoothing = 15 * time.Minute
-	for name, points := range linesInView(t, chart, data, v, ".*") {
-		values[name] = points[len(points)-1]
+	lines := linesInView(t, chart, data, v, ".*")
+	for name, points := range lines {
+		if dot, ok := lines[latestStep+name]; ok {
+			points = dot
+		}
+		values[strings.TrimPrefix(name, latestStep)] = points[len(points)-1]
 	}
 	return values
 }

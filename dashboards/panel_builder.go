@@ -49,6 +49,7 @@ type panel struct {
 	board        *board
 	width        uint32
 	noValueColor string // color of the text that is shown if there is no value
+	trailing     bool   // each point covers the step before it
 	err          error
 	columns      // empty unless the panel's queries return tables
 }
@@ -109,8 +110,8 @@ func (b *board) table(title, description string) *panel {
 }
 
 // maxPoints is the approximate number of steps in a chart. Grafana rounds the step to 30 minutes for
-// a range of a day, and to 3 hours for a week. Each point stands for the step that starts at it, so
-// the last point covers the step in progress. See [promql.NextStep].
+// a range of a day, and to 3 hours for a week. Each bar stands for the step that starts at it, so
+// the last bar covers the step in progress. See [promql.NextStep].
 const maxPoints = 48
 
 // sampledPoints is how many samples per series a panel reads for a value that need not be exact.
@@ -130,13 +131,13 @@ func (b *board) bars(title, description string) *panel {
 		Stacking(common.NewStackingConfigBuilder().Mode(common.StackingModeNormal).Group("A")))
 }
 
-// lines creates a line chart, which suits values that cannot be added up. The line stays level
+// lines creates a line chart, which shows when a change began. The line stays level
 // during each step. A slope would make a change appear to begin before it did.
 func (b *board) lines(title, description string) *panel {
 	const minStep = "10m" // ratios over shorter steps are too noisy
 	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxPoints).Interval(minStep).
 		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepAfter).FillOpacity(8).LineWidth(2).
-		ShowPoints(common.VisibilityModeAlways).PointSize(4))
+		ShowPoints(common.VisibilityModeAlways).PointSize(4)).withTrailingSteps()
 }
 
 // Limits for charts of raw samples. Each step contains at least one scrape.
@@ -148,7 +149,8 @@ const (
 // sampleChart creates a chart for raw samples, or for the worst sample in each step.
 func (b *board) sampleChart(title, description string) *panel {
 	return b.overTime(title, description, timeseries.NewPanelBuilder().MaxDataPoints(maxSamples).Interval(minSampleStep).
-		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepAfter).FillOpacity(0).LineWidth(1), shades(primary))
+		DrawStyle(common.GraphDrawStyleLine).LineInterpolation(common.LineInterpolationStepAfter).FillOpacity(0).LineWidth(1), shades(primary)).
+		withTrailingSteps()
 }
 
 // stateTimeline creates a timeline of yes/no states with one row per series.
@@ -226,6 +228,9 @@ func (p *panel) instant(name string, e promql.Expr, fields ...field) *panel {
 
 // series adds a query that is evaluated at each step.
 func (p *panel) series(name string, e promql.Expr, fields ...field) *panel {
+	if p.trailing {
+		return p.trailingSeries(name, e, fields...)
+	}
 	if e.LooksBack() {
 		// Draw each value over the step that it covers. The tooltip would pair the value with the
 		// following step of the other series, so leave it out there.

@@ -60,7 +60,8 @@ func trafficBoard(b *board) {
 
 	b.row(rangeRow)
 	b.statusLine()
-	b.line(7, b.bars("Messages over time", "Number of messages, by channel. Times are in your browser's time zone.").
+	b.line(7, b.lines("Messages over time", "Number of messages, by channel. Times are in your browser's time zone.").
+		series("all channels", b.perStep(collectors.AllMessages), color(plain)).
 		partsOver(collectors.AllMessages, metric.Channel).withComparison(collectors.AllMessages).
 		watchedBy("BotTrafficStopped").noValue(noMessage))
 	b.place(b.barsFromTable("By day of the week"+zoneSuffix,

@@ -11,6 +11,8 @@ import "strings"
 //
 // PromQL allows one offset per selector, so a window in the comparison period still ends at its
 // point. [Expr.LooksBack] tells a panel to draw such a series before its points.
+//
+// Line charts show when a change began, so they use [Expr.Trailing] and query the newest data separately.
 
 // NextStep is the modifier that makes a window of one [Interval] start at the evaluation time.
 const NextStep = " offset -" + string(Interval)
@@ -26,6 +28,15 @@ func (s Selector) modifier(w Window) string {
 // LooksBack reports whether each point of the query summarizes the step before it.
 func (e Expr) LooksBack() bool {
 	return strings.Contains(e.text, "["+string(Interval)) && !strings.Contains(e.text, NextStep)
+}
+
+// LooksAhead reports whether each point of the query summarizes the step after it.
+func (e Expr) LooksAhead() bool { return strings.Contains(e.text, NextStep) }
+
+// Trailing makes each point of the query summarize the step before it.
+func (e Expr) Trailing() Expr {
+	e.text = strings.ReplaceAll(e.text, NextStep, "")
+	return e
 }
 
 // ChangeInStep returns how much a counter grew in each step of a chart. Unlike [Selector.Increase],
