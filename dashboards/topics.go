@@ -20,7 +20,7 @@ func topicsBoard(b *board) {
 	chats := outcomeCounts{collectors.ChatsWithTopic.Numerator}
 
 	b.row(rangeRow)
-	b.line(9, b.topicTable(chats).noValue(none))
+	b.line(9, b.topicTable(chats).noValue(none), b.unengagedTopicTable(chats).withWidth(7))
 	b.line(9,
 		b.bars("Topics over time", "Number of closed chats, by topic.").topSeries(collectors.TopicChats, collectors.Topic).noValue(none),
 		b.outcomesChart(chats, "topics").noValue(none),
@@ -33,7 +33,7 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 	topic := collectors.Topic
 	engaged := b.total(count(chats.engaged()), topic).Where(">", 0)
 	p := b.table("Topics, worst first", "Shows which topics to improve first. A closed chat counts as engaged if the user sent a "+
-		"message or the chat was escalated to a human agent. Topics without engaged chats are omitted.\n\n"+outcomeRatesNote+
+		"message or the chat was escalated to a human agent. Topics without engaged chats have their own table.\n\n"+outcomeRatesNote+
 		"- **"+impact+"**: by how many percentage points the containment rate of all topics would rise if this topic did as well as "+
 		"the average. It is negative for a topic that does better.").
 		key("Topic", topic, append(freeFormColumn(), minWidth(140))...).
@@ -49,4 +49,14 @@ func (b *board) topicTable(chats outcomeCounts) *panel {
 	average := p.hiddenQuery("not contained, all topics", all.KPI(notContained, promql.Range, ""))
 	return p.addColumn(p.calculate("points", p.calculate("above average", own, "-", average), "*", size), impact,
 		[]field{unit(unitPoints), decimals(1)}).sortBy(impact)
+}
+
+// unengagedTopicTable lists the topics that topicTable cannot rank. Their rank would be NaN, with which Grafana cannot sort.
+func (b *board) unengagedTopicTable(chats outcomeCounts) *panel {
+	topic := collectors.Topic
+	engaged := b.total(count(chats.engaged()), topic).Where(">", 0)
+	return b.table("Unengaged topics", "Topics in whose closed chats no user sent a message and no chat was escalated.").
+		key("Topic", topic, freeFormColumn()...).
+		column("Chats", b.total(count(chats.all), topic).Where(">", 0).Unless(engaged), bar(primary)...).
+		sortBy("Chats").noValue("No topic has only unengaged chats")
 }

@@ -39,3 +39,23 @@ func TestEveryRowOfAWorstFirstTableHasARank(t *testing.T) {
 		})
 	}
 }
+
+func TestEveryTopicWithChatsIsListedOnce(t *testing.T) {
+	var past promtest.History
+	for _, series := range []string{
+		`{topic="mixed",outcome="contained"} _ 0 5`, `{topic="mixed",outcome="unengaged"} _ 0 5`,
+		`{topic="silent",outcome="contained"} _ 0 0`, `{topic="silent",outcome="unengaged"} _ 0 8`,
+		`{topic="banner",outcome="unengaged"} _ 0 20`, `{topic="idle",outcome="unengaged"} _ 0 0`,
+	} {
+		past.Load(t, window/2, "bot_topic_chats_total"+series)
+	}
+	for title, want := range map[string][]any{"Topics, worst first": {"mixed"}, "Unengaged topics": {"banner", "silent"}} {
+		board, table := dashboardPanel(t, "bot-topics", title)
+		s := newRenderer(t, board, past, time.Unix(0, 0).Add(window))
+		var topics []any
+		for _, row := range s.TableOf(table, s.Query).Rows {
+			topics = append(topics, row["Topic"])
+		}
+		assert.Equal(t, want, topics, title)
+	}
+}
