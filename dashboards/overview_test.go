@@ -69,5 +69,5 @@ func TestOverviewComparesWithLastWeekByDefault(t *testing.T) {
 	all := allDashboards(t)
 	variables := all[slices.IndexFunc(all, func(d Dashboard) bool { return d.UID == overviewUID })].Classic.Templating.List
 	compare := variables[slices.IndexFunc(variables, func(v dashboard.VariableModel) bool { return "$"+v.Name == string(compareOffset) })]
-	assert.Equal(t, "7d", *compare.Current.Value.String)
+	assert.Equal(t, "1w", *compare.Current.Value.String)
 }
