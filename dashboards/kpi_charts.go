@@ -46,9 +46,14 @@ func (p *panel) withTrailingSteps() *panel {
 // latestStep starts the legend of the dot that ends a line of trailing steps.
 const latestStep = "latest, "
 
+// trailingLine adds a line of trailing steps. It saves the query for a dot, which suits a chart's secondary values.
+func (p *panel) trailingLine(name string, e promql.Expr, fields ...field) *panel {
+	return p.query(name, false, "", e.Trailing(), fields...)
+}
+
 // trailingSeries adds a line of trailing steps, and a dot for the newest data that the line omits.
 func (p *panel) trailingSeries(name string, e promql.Expr, fields ...field) *panel {
-	p.query(name, false, "", e.Trailing(), fields...)
+	p.trailingLine(name, e, fields...)
 	if !e.LooksAhead() {
 		return p // the comparison period needs no dot
 	}

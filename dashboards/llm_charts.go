@@ -75,7 +75,7 @@ func (b *board) costChart() *panel {
 		"calls that are missing from the cost because their price is unknown."+comparisonLineNote).
 		partsOver(cost, currency).
 		series(comparedWith+", "+legendOf(currency), b.scope.KPI(cost, promql.Interval, compareOffset, currency), dashed()...).
-		series("unpriced calls", b.perStep(collectors.UnpricedCalls).Where(">", 0), countBars(warning)...).
+		trailingLine("unpriced calls", b.perStep(collectors.UnpricedCalls).Where(">", 0), countBars(warning)...).
 		set(unit(unitPlain)).watchedBy("BotModelCostHigh", "BotBudgetRunningOut").noValue(noCost)
 }
 
@@ -88,16 +88,15 @@ func (b *board) monthCostChart() *panel {
 		return ofBots.Of(d).EachOver("last_over_time", promql.Interval).Max(rules.BudgetName, currency)
 	}
 	spent := budgets(rules.BudgetSpent)
-	total := lastInStep(b.of(collectors.LLMMonthCost).Now().Sum(currency))
+	total := lastInStep(b.of(collectors.LLMMonthCost).Now().Sum(currency)).JoinLabels(rules.BudgetName, currency)
 	return b.lines("Month-to-date cost", "Cost of LLM calls since the start of the calendar month in the exporter's time zone. If the "+
 		"Prometheus rules define budgets, the chart shows the cost of each budget instead of the total for its currency.\n\n"+
 		"- **Budget** (dashed orange): the monthly amount.\n"+
 		"- **Forecast** (dashed purple): the cost at the end of the month if spending continues at the rate of the last 7 days. "+
 		"It appears from the 8th day of the month.\n\n"+
 		"A budget is always shown whole, so only the Bot filter applies to it.").
-		series("spent, {{budget}}", spent).
-		series("forecast, {{budget}}", budgets(rules.BudgetForecast), dashedIn(second)...).
-		series("budget, {{budget}}", budgets(rules.BudgetAmount), dashedIn(negative)...).
-		series("spent, {{currency}}", total.Unless(spent, currency)).
+		series("spent, {{budget}}", spent.OrIgnoring(rules.BudgetName, total)).
+		trailingLine("forecast, {{budget}}", budgets(rules.BudgetForecast), dashedIn(second)...).
+		trailingLine("budget, {{budget}}", budgets(rules.BudgetAmount), dashedIn(negative)...).
 		set(unit(unitPlain)).chart(withoutFill).watchedBy("BotBudgetRunningOut", "BotBudgetExceeded").noValue(noCost)
 }
