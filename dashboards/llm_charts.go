@@ -89,6 +89,8 @@ func (b *board) monthCostChart() *panel {
 	}
 	spent := budgets(rules.BudgetSpent)
 	total := lastInStep(b.of(collectors.LLMMonthCost).Now().Sum(currency)).JoinLabels(rules.BudgetName, currency)
+	line := metric.Label{Name: "line"}
+	planned := budgets(rules.BudgetForecast).WithLabel(line, "forecast").Or(budgets(rules.BudgetAmount).WithLabel(line, "budget"))
 	return b.lines("Month-to-date cost", "Cost of LLM calls since the start of the calendar month in the exporter's time zone. If the "+
 		"Prometheus rules define budgets, the chart shows the cost of each budget instead of the total for its currency.\n\n"+
 		"- **Budget** (dashed orange): the monthly amount.\n"+
@@ -96,7 +98,7 @@ func (b *board) monthCostChart() *panel {
 		"It appears from the 8th day of the month.\n\n"+
 		"A budget is always shown whole, so only the Bot filter applies to it.").
 		series("spent, {{budget}}", spent.OrIgnoring(rules.BudgetName, total)).
-		trailingLine("forecast, {{budget}}", budgets(rules.BudgetForecast), dashedIn(second)...).
-		trailingLine("budget, {{budget}}", budgets(rules.BudgetAmount), dashedIn(negative)...).
+		series("{{line}}, {{budget}}", planned, dashedIn(negative)...).
+		override("byRegexp", "/^("+latestStep+")?forecast,/", color(second)).
 		set(unit(unitPlain)).chart(withoutFill).watchedBy("BotBudgetRunningOut", "BotBudgetExceeded").noValue(noCost)
 }

@@ -208,7 +208,7 @@ var incidents = append(unusualIncidents(), []incident{
 	{rule: "BotBudgetRunningOut 7d", value: "unpriced calls", reference: zeroLine, length: 3 * oneDay, budget: 1e6, series: []growth{
 		steady(goodLLMCalls, 60), {`bot_llm_unpriced_calls_total{provider="openai",model="gpt-5"}`, 0, 40},
 	}},
-	{rule: "BotBudgetExceeded", length: 10 * time.Minute, budget: 365, value: "spent, botbudgetexceeded USD", reference: "budget, botbudgetexceeded USD", series: []growth{
+	{rule: "BotBudgetExceeded", length: 10 * time.Minute, budget: 365, value: "latest, spent, botbudgetexceeded USD", reference: "budget, botbudgetexceeded USD", series: []growth{
 		{llmCost, 1, 60}, {llmMonthCost, 1, 60},
 	}},
 	{rule: "BotBudgetRunningOut month", length: 3 * oneDay, budget: 500, value: "spent, EUR", reference: "budget, botbudgetrunningout-month USD", series: []growth{
