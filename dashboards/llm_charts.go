@@ -98,7 +98,7 @@ func (b *board) monthCostChart() *panel {
 		"It appears from the 8th day of the month.\n\n"+
 		"A budget is always shown whole, so only the Bot filter applies to it.").
 		series("spent, {{budget}}", spent.OrIgnoring(rules.BudgetName, total)).
-		series("{{line}}, {{budget}}", planned, dashedIn(negative)...).
+		series("{{line}}, {{budget}}", planned.Max(line, rules.BudgetName), dashedIn(negative)...).
 		override("byRegexp", "/^("+latestStep+")?forecast,/", color(second)).
 		set(unit(unitPlain)).chart(withoutFill).watchedBy("BotBudgetRunningOut", "BotBudgetExceeded").noValue(noCost)
 }
