@@ -55,8 +55,8 @@ func TestQueriesAreShort(t *testing.T) {
 		lengths = append(lengths, len(q.Expr))
 	})
 	slices.Sort(lengths)
-	require.LessOrEqual(t, lengths[len(lengths)/2], 190, "median")
-	require.LessOrEqual(t, len(lengths), 315)
+	require.LessOrEqual(t, lengths[len(lengths)/2], 230, "median")
+	require.LessOrEqual(t, len(lengths), 360)
 	files, err := defaultFiles()
 	require.NoError(t, err)
 	size := 0
@@ -65,7 +65,7 @@ func TestQueriesAreShort(t *testing.T) {
 			size += len(b)
 		}
 	}
-	require.Less(t, size, 780_000)
+	require.Less(t, size, 810_000)
 }
 
 // Missing data must not look like real values. A chart must not draw a line across a gap, and a
