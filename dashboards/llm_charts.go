@@ -40,7 +40,8 @@ func (b *board) errorRateChart(title, description string, baseline *collectors.B
 		series(legendOf(by...), rate(smoothing)).
 		latest(latestPoint+", "+legendOf(by...), failed(smoothing).Per(all(smoothing)), notInLegend()).
 		series(usualLine+", "+legendOf(subject...), b.usual(baseline, subject...), color(positive), dashes(), notInLegend()).
-		series(legendOf(by...)+outageSuffix, rate(outageWindow).Where(">", outageRate), custom("fillOpacity", 25), custom("lineWidth", 1)).
+		series(legendOf(by...)+outageSuffix, rate(outageWindow).Where(">", outageRate), custom("fillOpacity", 25), custom("lineWidth", 1),
+			custom("showPoints", common.VisibilityModeAlways), custom("pointSize", 4)).
 		withThresholds(k)
 	// The legend names the worst line first, even if its outage has ended.
 	options[timeseries.Options](p).Legend = common.VizLegendOptions{

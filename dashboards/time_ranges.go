@@ -70,7 +70,7 @@ var (
 	// autoSmoothing is three hours in a day, and six hours in a week. That evens out chance at 1,000 chats a day.
 	autoSmoothing = autoWindow{smoothing, 3 * time.Hour, 28}
 	// autoOutage is 30 minutes in a day, and three hours in a week.
-	autoOutage = autoWindow{outageWindow, 15 * time.Minute, maxPoints}
+	autoOutage = autoWindow{outageWindow, 20 * time.Minute, maxPoints}
 )
 
 // in returns the window that Grafana calculates for a time range of the given length.
