@@ -293,7 +293,7 @@ func TestSummaryFiguresAreCorrectInEachColumn(t *testing.T) {
 	r.Rows = nil // render only the summary
 	displayed := displayedRows(t, r)
 
-	botChanges := map[string][]string{"bank": {"-33%", "+533% in EUR"}, "shop": {"+11%", "+150% EUR"}} // of chats and costs, on the page
+	botChanges := map[string][]string{"bank": {"-33%", "+533% in EUR"}, "shop": {"+11%", "+150% in EUR"}} // of chats and costs, on the page
 	blocks := summaryTables(r)
 	require.Len(t, blocks, len(want))
 	for _, b := range blocks {
