@@ -195,7 +195,7 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		if counted {
 			e.mistakes.Observe(&result.event, result.misnamed, m.Time, &e.active.KPIs.Session)
 		}
-		if counted && IsChatEvent(&result.event) {
+		if counted && mistakes.IsChatEvent(&result.event) {
 			e.traceSummaries.AddChatEvent(result.event.Bot)
 		}
 	}

@@ -1,12 +1,10 @@
 package exporter
 
-import "github.com/bot-exporter/bot-exporter/exporter/mistakes"
+import (
+	"time"
 
-// Texts of package mistakes that the receiver, the status page and the commands use too.
-const (
-	TraceSourcePrefix = mistakes.TraceSourcePrefix
-	PastChatsAdvice   = mistakes.PastChatsAdvice
-	DoubleCountHint   = mistakes.DoubleCountHint
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // BotProblems returns, by bot name, short descriptions of the current warnings about the bot's
@@ -23,4 +21,13 @@ func (e *Engine) EventMistakes() []string {
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	return e.mistakes.Warnings(mistakes.EventFields, e.set.Clock())
+}
+
+// TraceReports returns what the receivers have found in the traces of each service. It covers only the summaries that this process has
+// read, because they are not saved in checkpoints.
+func (e *Engine) TraceReports() []tracesummary.Report {
+	e.mu.Lock()
+	board := e.traceSummaries.Clone()
+	e.mu.Unlock()
+	return board.Reports(time.Now())
 }

@@ -74,9 +74,3 @@ func TestMistakesOfCountedAndRejectedEventsAreReported(t *testing.T) {
 		"were received. Check the bot's clock and time zone"}, r.Status().ClockWarnings)
 	require.Equal(t, map[string][]string{"shop": {"Event fields"}, "bank": {"Timestamps"}}, r.BotProblems())
 }
-
-func TestOnlyABotsOwnUserMessagesAreChatEvents(t *testing.T) {
-	require.True(t, IsChatEvent(&event.Event{Kind: event.MessageUser, Source: "/shop"}))
-	require.False(t, IsChatEvent(&event.Event{Kind: event.MessageBot, Source: "/shop"}))
-	require.False(t, IsChatEvent(&event.Event{Kind: event.MessageUser, Source: "/opentelemetry/shop"}))
-}

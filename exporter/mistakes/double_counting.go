@@ -12,6 +12,11 @@ import (
 // traces.
 const TraceSourcePrefix = "/opentelemetry/"
 
+// IsChatEvent reports whether an event is a user message that a bot has sent itself, and that no receiver has derived from traces.
+func IsChatEvent(e *event.Event) bool {
+	return e.Kind == event.MessageUser && !strings.HasPrefix(e.Source, TraceSourcePrefix)
+}
+
 // trackedChats is the number of recent chats that are checked for double counting. It can be
 // small, because a message that is reported both in a trace and as an event arrives twice
 // within seconds.

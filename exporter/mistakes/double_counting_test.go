@@ -33,3 +33,9 @@ func TestDoubleCountDetectorIsBoundedWithoutFalsePositives(t *testing.T) {
 	d.checkDoubleCounting(&event.Event{Source: "/x", Bot: "new"}, later)
 	require.Equal(t, []string{"new"}, d.Bots(CountedTwice, later), "expired warnings make room")
 }
+
+func TestOnlyABotsOwnUserMessagesAreChatEvents(t *testing.T) {
+	require.True(t, IsChatEvent(&event.Event{Kind: event.MessageUser, Source: "/shop"}))
+	require.False(t, IsChatEvent(&event.Event{Kind: event.MessageBot, Source: "/shop"}))
+	require.False(t, IsChatEvent(&event.Event{Kind: event.MessageUser, Source: "/opentelemetry/shop"}))
+}

@@ -9,7 +9,7 @@ import (
 	"github.com/nats-io/nats.go"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/internal/publish"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 )
@@ -52,7 +52,7 @@ func (s *server) ingestCloudEvents(r *request) error {
 			}
 			m := s.publisher.Message(&e, header, s.pricer.addCost(&e, header, payload, span.PricingDetails{}))
 			s.publisher.TrackID(m, e.Kind)
-			if exporter.IsChatEvent(&e) {
+			if mistakes.IsChatEvent(&e) {
 				s.diagnostics.ChatEvent(e.Bot)
 			}
 			tooOld = tooOld || s.isTooOld(&e, now)

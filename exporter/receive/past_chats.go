@@ -7,11 +7,11 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 )
 
 // tableAdvice is added to the response if a table of messages is posted as events.
-const tableAdvice = "the request looks like a table, but the receiver accepts only CloudEvents; " + exporter.PastChatsAdvice
+const tableAdvice = "the request looks like a table, but the receiver accepts only CloudEvents; " + mistakes.PastChatsAdvice
 
 // isTooOld reports whether the exporter will replace the event's time with its arrival time because of its age.
 func (s *server) isTooOld(e *event.Event, now time.Time) bool {
@@ -22,7 +22,7 @@ func (s *server) isTooOld(e *event.Event, now time.Time) bool {
 // because event brokers such as Knative treat a response body that is not a CloudEvent as a failed delivery.
 func (s *server) warnAboutOldEvents() {
 	s.rejectionLog.warn(s.Log, "received events that are older than time.max_past, so they are counted at the time they were received",
-		"max_past", s.Chats.MaxPast.String(), "hint", "check the bot's clock and time zone; "+exporter.PastChatsAdvice)
+		"max_past", s.Chats.MaxPast.String(), "hint", "check the bot's clock and time zone; "+mistakes.PastChatsAdvice)
 }
 
 // adviseOnTable adds tableAdvice to the rejection of a request that holds a table. The text is as much of the body as was read.

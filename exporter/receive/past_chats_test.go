@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 )
 
 func TestOldEventsAreAcceptedAndTheLogPointsToTheTutorial(t *testing.T) {
@@ -55,7 +55,7 @@ func TestPostedTableIsRejectedWithAPointerToTheTutorial(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			response := r.post("/", c.body, "Content-Type", c.contentType)
 			require.Equal(t, c.status, response.Code)
-			require.Equal(t, c.advice, strings.Contains(response.Body.String(), exporter.PastChatsAdvice), response.Body.String())
+			require.Equal(t, c.advice, strings.Contains(response.Body.String(), mistakes.PastChatsAdvice), response.Body.String())
 		})
 	}
 }

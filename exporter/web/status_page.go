@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
@@ -91,7 +92,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 	return cachedPage(g.log, "text/html; charset=utf-8", func(w io.Writer) error {
 		kpis := g.acquire(time.Now(), time.Hour) // if all snapshots are in use, share an old one rather than abort a slow scrape
 		defer kpis.release()
-		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: exporter.DoubleCountHint,
+		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: mistakes.DoubleCountHint,
 			Mistakes: g.engine.EventMistakes(), HasReport: o.Report != nil, Dashboards: dashboards}
 		data.AllRejectedFix = exporter.AllRejectedRemedy
 		data.Receiver = o.Receiver

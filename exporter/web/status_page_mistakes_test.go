@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -28,7 +28,7 @@ func TestStatusPageShowsLikelyMistakesWithoutPersonalData(t *testing.T) {
 	send("/b", "message.user", "template", `"chat":"c-1","user":"secret-{{id}}","content":"secret"`)
 	send("/b", "message.user", "rejected", `"conversation_id":"secret","user":"u-1"`)
 	send("/b", "llm.called", "usage", `"provider":"p","model":"m","prompt_tokens":5`)
-	send(exporter.TraceSourcePrefix+"a", "message.user", "traced", `"chat":"c-1","user":"user"`)
+	send(mistakes.TraceSourcePrefix+"a", "message.user", "traced", `"chat":"c-1","user":"user"`)
 	for i := range 30 {
 		send("/b", "message.user", "guests", fmt.Sprintf(`"chat":"c-%d","user":"guest"`, i))
 		send("/b", "message.user", "shared", fmt.Sprintf(`"chat":"c-%d","user":"secret-1"`, i))

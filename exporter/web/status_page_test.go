@@ -21,6 +21,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
@@ -56,7 +57,7 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 			e.Chat, e.User = "c-1", "u-1"
 			add(time.Duration(i)*10*time.Second, e)
 		}
-		add(time.Hour, event.Event{Kind: event.MessageUser, Chat: "c-2", User: "u-2", Source: exporter.TraceSourcePrefix + "shop"})
+		add(time.Hour, event.Event{Kind: event.MessageUser, Chat: "c-2", User: "u-2", Source: mistakes.TraceSourcePrefix + "shop"})
 		add(time.Hour+time.Second, event.Event{Kind: event.MessageUser, Chat: "c-2", User: "u-2"})
 		add(time.Hour+time.Second, event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m", Currency: "EUR", Cost: 25e7, HasCost: true, Duration: 15e8, HasDuration: true})
 		add(time.Hour+time.Second, event.Event{Kind: event.LLMCalled, Provider: "p", Model: "m", Currency: "USD", Cost: 5e8, HasCost: true, Error: "timeout"})

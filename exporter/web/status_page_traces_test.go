@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
@@ -47,7 +47,7 @@ func TestStatusPageEscapesNamesFromTraces(t *testing.T) {
 }
 
 func TestBotThatSendsChatEventsIsNotAdvisedToEnableChats(t *testing.T) {
-	for source, advised := range map[string]bool{"/shop": false, exporter.TraceSourcePrefix + "shop": true} {
+	for source, advised := range map[string]bool{"/shop": false, mistakes.TraceSourcePrefix + "shop": true} {
 		t.Run(source, func(t *testing.T) {
 			e := event.Event{Kind: event.MessageUser, ID: "1", Source: source, Bot: "shop", Channel: "web", Chat: "c", User: "u"}
 			page := statusPageAfter(t, summaryWithoutChats(t, "shop"), stream.Message{Data: e.AppendJSON(nil, "")})
@@ -74,7 +74,7 @@ func TestStatusPageListsALimitedNumberOfServices(t *testing.T) {
 }
 
 func TestKPIsThatTracesCannotSupportAreUnknown(t *testing.T) {
-	const traced = exporter.TraceSourcePrefix + "shop"
+	const traced = mistakes.TraceSourcePrefix + "shop"
 	uncountedTool := map[tracesummary.Check]tracesummary.Evidence{tracesummary.UncountedTool: {Failures: 1, Results: 1, Settled: true}}
 	for name, c := range map[string]struct {
 		source   string

@@ -23,8 +23,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -235,9 +235,9 @@ func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, 
 		case !valid:
 		case e.IsTick():
 			summaries.AddMessage(m.Header, m.Time)
-		case exporter.IsChatEvent(&e):
+		case mistakes.IsChatEvent(&e):
 			summaries.AddChatEvent(e.Bot)
-		case strings.HasPrefix(e.Source, exporter.TraceSourcePrefix):
+		case strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix):
 			c.tracedEvents = c.tracedEvents || time.Since(time.Unix(0, m.Time)) < tracesummary.Retention
 		}
 	}
@@ -272,7 +272,7 @@ func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Eve
 	if c.seen != nil && reject == nil {
 		c.seen.Add(&e)
 		c.seen.AddExplicitDefaults(&e, m.Payload)
-		if !e.IsTick() && !strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) {
+		if !e.IsTick() && !strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix) {
 			c.directEvents = true
 		}
 	}

@@ -12,8 +12,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
@@ -37,7 +37,7 @@ func TestOutputForAStream(t *testing.T) {
 	}
 	const noPanels = `^(\S|  [A-Z])`
 
-	publish(nil, strings.Replace(eventLine(0, "tool.called", `,"tool":"crm"`), "/b", exporter.TraceSourcePrefix+"shop", 1))
+	publish(nil, strings.Replace(eventLine(0, "tool.called", `,"tool":"crm"`), "/b", mistakes.TraceSourcePrefix+"shop", 1))
 	show("traces without a summary", "", noPanels)
 
 	now := time.Now().UnixMilli()

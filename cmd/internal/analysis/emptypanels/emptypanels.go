@@ -14,7 +14,7 @@ import (
 	"github.com/go-json-experiment/json"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 )
 
 //go:embed needs.json
@@ -78,7 +78,7 @@ func (t *Tracker) AddExplicitDefaults(e *event.Event, payload []byte) {
 			if f.Default == 0 {
 				return false
 			}
-			if strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) { // the receiver never encodes a default
+			if strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix) { // the receiver never encodes a default
 				return true
 			}
 			if !bytes.Contains(payload, []byte(`"`+f.Name+`"`)) { // avoids parsing most payloads

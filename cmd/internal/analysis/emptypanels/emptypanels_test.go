@@ -8,7 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/scenario"
 )
 
@@ -73,7 +73,7 @@ func TestTracesProvideOnlyTheFieldsThatHaveADefault(t *testing.T) {
 	isMissing := func(field string) bool {
 		return slices.ContainsFunc(tracker.Missing(), func(n Need) bool { return n.Field == field })
 	}
-	reply := &event.Event{Kind: event.MessageBot, Source: exporter.TraceSourcePrefix + "shop"}
+	reply := &event.Event{Kind: event.MessageBot, Source: mistakes.TraceSourcePrefix + "shop"}
 	agent := &event.Event{Kind: event.AgentTriggered, Source: reply.Source}
 	tracker.Add(reply)
 	tracker.Add(agent)

@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 )
 
 // channelStats summarizes the events of one bot on one channel.
@@ -90,7 +90,7 @@ func (ex *Explainer) statsFor(e *event.Event) *channelStats {
 func (s *channelStats) addEvent(f *session.Fact) {
 	s.events++
 	switch {
-	case strings.HasPrefix(f.Event.Source, exporter.TraceSourcePrefix):
+	case strings.HasPrefix(f.Event.Source, mistakes.TraceSourcePrefix):
 		s.traced++
 	case f.Kind == event.MessageUser, f.Kind == event.MessageBot:
 		s.directMessages++
@@ -236,11 +236,11 @@ var checks = []func(*channelStats) string{
 	func(s *channelStats) string {
 		return warnIf(s.clamped*10 > s.events,
 			"the event time is too far from the time of storage in %d of %s; check the bot's clock and time zone%s",
-			s.clamped, cli.Plural(s.events, "event"), warnIf(s.tooOld > 0, "; %s", exporter.PastChatsAdvice))
+			s.clamped, cli.Plural(s.events, "event"), warnIf(s.tooOld > 0, "; %s", mistakes.PastChatsAdvice))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.minDelay >= notableDelay, "every event arrived at least %s late; check the bot's clock and time zone%s",
-			formatDuration(int64(s.minDelay)), warnIf(s.minDelay >= time.Hour, "; %s", exporter.PastChatsAdvice))
+			formatDuration(int64(s.minDelay)), warnIf(s.minDelay >= time.Hour, "; %s", mistakes.PastChatsAdvice))
 	},
 	func(s *channelStats) string {
 		return warnIf(s.future*10 > s.events, "event times are up to %s in the future; check the bot's clock",
@@ -274,7 +274,7 @@ func warnIf(condition bool, format string, args ...any) string {
 
 // Summary returns one line per bot and channel with its chat outcomes, and one line per likely
 // mistake. It counts only closed chats, so call End first.
-func (ex *Explainer) Summary() (counts, mistakes []string) {
+func (ex *Explainer) Summary() (counts, warnings []string) {
 	applicable := checks
 	if ex.table {
 		applicable = tableChecks
@@ -290,9 +290,9 @@ func (ex *Explainer) Summary() (counts, mistakes []string) {
 		counts = append(counts, text)
 		for _, check := range applicable {
 			if d := check(s); d != "" {
-				mistakes = append(mistakes, name+": "+d)
+				warnings = append(warnings, name+": "+d)
 			}
 		}
 	}
-	return counts, mistakes
+	return counts, warnings
 }

@@ -10,7 +10,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 )
 
 // Each table entry sets the statistics twice: just below a warning's threshold, which must cause no
@@ -60,13 +60,13 @@ func TestWarningsStartAtTheirThresholds(t *testing.T) {
 			for want, change := range map[string]func(*channelStats){"": c.below, c.warning: c.reached} {
 				p := &channelStats{bot: "shop", channel: "web", events: 100, timed: 100, userMessages: 40, replies: 30, chats: 20, users: 15, messages: 80}
 				change(p)
-				_, mistakes := (&Explainer{allStats: []*channelStats{p}}).Summary()
+				_, warnings := (&Explainer{allStats: []*channelStats{p}}).Summary()
 				if want == "" {
-					require.Empty(t, mistakes, c.warning)
+					require.Empty(t, warnings, c.warning)
 					continue
 				}
-				require.Len(t, mistakes, 1, "%s: %q", c.warning, mistakes)
-				require.Contains(t, mistakes[0], want)
+				require.Len(t, warnings, 1, "%s: %q", c.warning, warnings)
+				require.Contains(t, warnings[0], want)
 			}
 		})
 	}
@@ -105,23 +105,23 @@ func TestEventsAddUpInChannelStats(t *testing.T) {
 func TestBotThatSendsOnlyTracesIsNotToldToSendEvents(t *testing.T) {
 	explainer := newTraffic()
 	for i := range 4 {
-		explainer.sendAfter(0, event.Event{Kind: event.MessageBot, Chat: fmt.Sprint(i), Source: exporter.TraceSourcePrefix + "shop"})
+		explainer.sendAfter(0, event.Event{Kind: event.MessageBot, Chat: fmt.Sprint(i), Source: mistakes.TraceSourcePrefix + "shop"})
 	}
 	explainer.End()
-	_, mistakes := explainer.Summary()
-	require.Empty(t, mistakes)
+	_, warnings := explainer.Summary()
+	require.Empty(t, warnings)
 	explainer.sendAfter(0, event.Event{Kind: event.MessageBot})
-	_, mistakes = explainer.Summary()
-	require.Len(t, mistakes, 2)
+	_, warnings = explainer.Summary()
+	require.Len(t, warnings, 2)
 }
 
 func TestOnlyOldEventsGetTheAdviceAboutPastChats(t *testing.T) {
 	for age, want := range map[time.Duration]bool{59 * time.Minute: false, time.Hour: true, 9999 * time.Hour: true, -time.Hour: false} {
 		explainer := newTraffic()
 		explainer.sendAfter(0, event.Event{Kind: event.Custom, Key: "k", HasTime: true, Time: explainer.clock.Add(-age).UnixNano()})
-		_, mistakes := explainer.Summary()
-		require.Len(t, mistakes, 1, age)
-		require.Equal(t, want, strings.HasSuffix(mistakes[0], exporter.PastChatsAdvice), age)
+		_, warnings := explainer.Summary()
+		require.Len(t, warnings, 1, age)
+		require.Equal(t, want, strings.HasSuffix(warnings[0], mistakes.PastChatsAdvice), age)
 	}
 }
 
@@ -135,9 +135,9 @@ func TestSegmentPerChatIsReported(t *testing.T) {
 	require.Equal(t, `shop web id-0 llm.called: call to m succeeded; counted for segment "id-0"`,
 		explainer.sendAfter(0, event.Event{Kind: event.LLMCalled, Chat: "id-0", Provider: "p", Model: "m", Cost: 1, HasCost: true, Currency: "EUR"}))
 	explainer.End()
-	_, mistakes := explainer.Summary()
-	require.Len(t, mistakes, 1)
-	require.Contains(t, mistakes[0], "data.segment has 21 different values in 21 chats")
+	_, warnings := explainer.Summary()
+	require.Len(t, warnings, 1)
+	require.Contains(t, warnings[0], "data.segment has 21 different values in 21 chats")
 }
 
 func TestDistinctValuesAreLimited(t *testing.T) {

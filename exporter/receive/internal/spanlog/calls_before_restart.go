@@ -7,8 +7,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -59,7 +59,7 @@ func (s *SeenTraces) load() {
 	err := jetstream.ReadLast(ctx, s.Conn, jetstream.Options{API: s.API, Stream: s.EventStream, Failed: s.Failed}, maxScannedMessages, 0,
 		func(m stream.Message) {
 			var e event.Event
-			if decoder.Decode(m.Header, m.Data, &e) == nil && e.Kind == event.LLMCalled && strings.HasPrefix(e.Source, exporter.TraceSourcePrefix) {
+			if decoder.Decode(m.Header, m.Data, &e) == nil && e.Kind == event.LLMCalled && strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix) {
 				trace, _, _ := strings.Cut(strings.Clone(e.ID), "/")
 				calls[trace] = true
 			}
