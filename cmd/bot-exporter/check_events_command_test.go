@@ -16,7 +16,7 @@ import (
 	"google.golang.org/protobuf/encoding/protojson"
 	"google.golang.org/protobuf/proto"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -173,7 +173,7 @@ func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
 	require.Equal(t, 1, code)
 	require.Equal(t, 2, strings.Count(out, "invalid_value: time is \"noon\""))
 	require.Contains(t, out, "message 2 on bot.events.shop: ")
-	require.Equal(t, "all events were rejected (2 invalid_value): "+exporter.AllRejectedRemedy+"\n2 events, 2 rejected, 0 hints\n", end)
+	require.Equal(t, "all events were rejected (2 invalid_value): "+engine.AllRejectedRemedy+"\n2 events, 2 rejected, 0 hints\n", end)
 	code, _, text := runCommand(t, "", "check", "--nats", "--nats.url="+url, "--nats.stream=NONE")
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "NONE")

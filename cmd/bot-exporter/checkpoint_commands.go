@@ -15,8 +15,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -100,7 +100,7 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		info, err := storage.Backup(cli.CheckpointDir(*dir), std.Out, func(err error) { printSkipped(std.Err, err) })
 		switch {
-		case errors.Is(err, fs.ErrNotExist), errors.Is(err, exporter.ErrNoCheckpoint):
+		case errors.Is(err, fs.ErrNotExist), errors.Is(err, engine.ErrNoCheckpoint):
 			return 1, fmt.Errorf("failed to back up %s: %w; set --storage.path to the data directory of an exporter that has "+
 				"written a checkpoint", *dir, err)
 		case err != nil:

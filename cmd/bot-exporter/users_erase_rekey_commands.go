@@ -15,8 +15,8 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
@@ -113,14 +113,14 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 	ids := cmd.Flag("user-file", "File that lists the user IDs to erase, one per line. Use - for standard input. IDs are not accepted "+
 		"as arguments, because other people on the machine could see them in the process list.").Default("-").String()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
-		var users []exporter.UserRef
+		var users []engine.UserRef
 		var lines [][]string // for each input line, the spellings of its user ID
 		err := cli.WithTextInput(ctx, *ids, std.In, func(r io.Reader) error {
 			text, err := io.ReadAll(r)
 			for line := range strings.SplitSeq(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(string(text)), "\n") {
 				lines = append(lines, spellings(line))
 				for _, id := range lines[len(lines)-1] {
-					users = append(users, exporter.UserRef{Bot: *bot, Channels: *channels, User: id})
+					users = append(users, engine.UserRef{Bot: *bot, Channels: *channels, User: id})
 				}
 			}
 			return err
@@ -143,7 +143,7 @@ func eraseCommand(app *kingpin.Application) (string, cli.Command) {
 			if err != nil {
 				return err
 			}
-			erased, err := exporter.Erase(cfg, store, users, begin)
+			erased, err := engine.Erase(cfg, store, users, begin)
 			if err == nil && erased.Any() {
 				fmt.Fprintf(std.Out, "erased %s (one per channel, device and browser), %s (last device and browser) and %s for today; "+
 					"removed the user from %s\n",
@@ -179,7 +179,7 @@ func spellings(line string) []string {
 
 // notFound lists the numbers of the lines whose user was not found, such as "1, 3-5". It omits the
 // IDs, because the message may end up in a log.
-func notFound(lines [][]string, users []exporter.UserRef) string {
+func notFound(lines [][]string, users []engine.UserRef) string {
 	// The input may name a user twice, so treat an ID as found if any of its entries was found.
 	found := map[string]bool{}
 	for _, user := range users {
@@ -216,7 +216,7 @@ func rekeyCommand(app *kingpin.Application) (string, cli.Command) {
 	state := addStateFlags(cmd, "Specify the new key here. By default, a new key is generated in the data directory.")
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		return 0, state.withStore(ctx, std, func(cfg config.Config, store *storage.Store, begin func() error) error {
-			id, err := exporter.Rekey(cfg, store, func() (key [16]byte, id string, err error) {
+			id, err := engine.Rekey(cfg, store, func() (key [16]byte, id string, err error) {
 				if err = begin(); err != nil {
 					return key, "", err
 				}

@@ -14,8 +14,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -157,7 +157,7 @@ func TestSpellingsCoverWhitespaceAndUnicodeForms(t *testing.T) {
 // lines are merged into a range such as "2-4", and blank lines are ignored. A user counts as found
 // if any spelling of the ID is found.
 func TestNotFoundListsLineNumbers(t *testing.T) {
-	persons := []exporter.UserRef{{User: "ann", Found: true}, {User: "ann"}, {User: "bob"}, {User: "Bob", Found: true}}
+	persons := []engine.UserRef{{User: "ann", Found: true}, {User: "ann"}, {User: "bob"}, {User: "Bob", Found: true}}
 	for ids, want := range map[string]string{
 		"ann": "", "bob|Bob": "", "cat": "1", "ann,cat": "2", "cat,dan,ann,,eve": "1-2, 5", "bob,,cat": "1, 3", "ann,cat,dan,eve": "2-4", "cat,ann,dan,": "1, 3",
 	} {

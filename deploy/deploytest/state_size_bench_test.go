@@ -12,7 +12,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -84,7 +84,7 @@ func BenchmarkRestore(b *testing.B) {
 	require.NoError(b, err)
 	b.Cleanup(func() { require.NoError(b, store.Close()) })
 	at := stream.Position{Stream: "BOT_EVENTS", Created: time.Unix(1, 0), Applied: stream.Applied{Seq: 1_000_000}}
-	require.NoError(b, store.Save(&exporter.Checkpoint{Position: at, Sections: set.Sections()}))
+	require.NoError(b, store.Save(&engine.Checkpoint{Position: at, Sections: set.Sections()}))
 	for b.Loop() {
 		saved, err := store.Load()
 		require.NoError(b, err)

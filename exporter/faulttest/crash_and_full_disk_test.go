@@ -24,8 +24,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -79,7 +79,7 @@ func TestStateAfterKillsEqualsUninterruptedReplay(t *testing.T) {
 }
 
 // requireEqualsReplay checks that a checkpoint holds the same state as an uninterrupted replay of the stream.
-func (b *broker) requireEqualsReplay(got *exporter.Checkpoint, cfg config.Config) {
+func (b *broker) requireEqualsReplay(got *engine.Checkpoint, cfg config.Config) {
 	b.t.Helper()
 	want := b.replay(cfg)
 	require.Len(b.t, got.Raw, len(want))

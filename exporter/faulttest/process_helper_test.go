@@ -16,7 +16,7 @@ import (
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
@@ -151,7 +151,7 @@ func (d *daemon) checkpointSeq(dir string) int {
 }
 
 // stopAndLoad stops the daemon cleanly and returns its final checkpoint.
-func (d *daemon) stopAndLoad() *exporter.Checkpoint {
+func (d *daemon) stopAndLoad() *engine.Checkpoint {
 	d.t.Helper()
 	require.Equal(d.t, 0, d.Stop(syscall.SIGTERM), d)
 	store, err := storage.Open(storage.Config{Dir: filepath.Join(d.storage, "checkpoints"), Rejected: func(e *storage.DamageError) { d.t.Error(e) }})

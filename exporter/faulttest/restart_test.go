@@ -9,8 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -24,17 +24,17 @@ func TestStateAfterRestartsEqualsUninterruptedReplay(t *testing.T) {
 	require.NoError(t, err)
 	t.Cleanup(func() { store.Close() })
 
-	engine, stop := startEngine(t, b, cfg, store)
+	eng, stop := startEngine(t, b, cfg, store)
 	require.NoError(t, b.publish(500))
-	waitCaughtUp(t, engine, b)
+	waitCaughtUp(t, eng, b)
 	b.restart(func() {})
 	require.NoError(t, b.publish(500))
-	waitCaughtUp(t, engine, b)
+	waitCaughtUp(t, eng, b)
 	require.NoError(t, stop())
 
 	require.NoError(t, b.publish(500))
-	engine, stop = startEngine(t, b, cfg, store)
-	waitCaughtUp(t, engine, b)
+	eng, stop = startEngine(t, b, cfg, store)
+	waitCaughtUp(t, eng, b)
 	require.NoError(t, stop())
 
 	got, err := store.Load()
@@ -44,25 +44,25 @@ func TestStateAfterRestartsEqualsUninterruptedReplay(t *testing.T) {
 }
 
 // startEngine runs an engine on the broker's stream until stop is called or the test ends.
-func startEngine(t *testing.T, b *broker, cfg config.Config, store exporter.Store) (engine *exporter.Engine, stop func() error) {
+func startEngine(t *testing.T, b *broker, cfg config.Config, store engine.Store) (eng *engine.Engine, stop func() error) {
 	t.Helper()
-	engine, err := exporter.New(cfg, store, slog.New(slog.NewTextHandler(t.Output(), nil)))
+	eng, err := engine.New(cfg, store, slog.New(slog.NewTextHandler(t.Output(), nil)))
 	require.NoError(t, err)
 	source, err := jetstream.NewSource(b.nc, jetstream.Options{Stream: eventStream})
 	require.NoError(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	done := make(chan error, 1)
-	go func() { done <- engine.Run(ctx, source) }()
+	go func() { done <- eng.Run(ctx, source) }()
 	stop = sync.OnceValue(func() error {
 		cancel()
 		return <-done
 	})
 	t.Cleanup(func() { _ = stop() })
-	return engine, stop
+	return eng, stop
 }
 
-func waitCaughtUp(t *testing.T, engine *exporter.Engine, b *broker) {
+func waitCaughtUp(t *testing.T, eng *engine.Engine, b *broker) {
 	t.Helper()
-	proctest.Until(t, "all messages are applied", func() bool { return engine.Position().Seq == uint64(b.sent) },
-		func() string { return fmt.Sprintf("%d of %d", engine.Position().Seq, b.sent) })
+	proctest.Until(t, "all messages are applied", func() bool { return eng.Position().Seq == uint64(b.sent) },
+		func() string { return fmt.Sprintf("%d of %d", eng.Position().Seq, b.sent) })
 }

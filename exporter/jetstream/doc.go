@@ -5,7 +5,7 @@
 //
 //  1. The puller receives the message and parses the sequence number and timestamp from its reply subject (pull.go).
 //  2. Source.Next returns the message as part of a batch (source.go).
-//  3. exporter.Engine takes its lock once per batch and passes each decoded event to collectors.Set.Apply.
+//  3. engine.Engine takes its lock once per batch and passes each decoded event to collectors.Set.Apply.
 //  4. The KPI modules count the event in their tables.
 //  5. During a scrape, package expose copies the values from the tables and renders the response.
 //

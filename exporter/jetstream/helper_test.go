@@ -163,7 +163,7 @@ func newSource(t testing.TB, nc *nats.Conn, subjects ...string) *Source {
 	return s
 }
 
-// reader is a test client that reads from a Source as exporter.Engine does, and records the
+// reader is a test client that reads from a Source as engine.Engine does, and records the
 // messages.
 type reader struct {
 	t      testing.TB

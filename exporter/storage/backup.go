@@ -12,7 +12,7 @@ import (
 	"path/filepath"
 	"strings"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
@@ -32,7 +32,7 @@ func Backup(dir string, to io.Writer, rejected func(error)) (BackupInfo, error) 
 	if err != nil {
 		return BackupInfo{}, err
 	}
-	damaged := exporter.ErrNoCheckpoint
+	damaged := engine.ErrNoCheckpoint
 	for _, path := range paths {
 		info, err := backup(dir, path, to, rejected)
 		var d *DamageError

@@ -12,7 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -131,7 +131,7 @@ func TestBackupRoundTrip(t *testing.T) {
 	_, err = storage.Backup(dir, io.Discard, func(error) {})
 	require.ErrorIs(t, err, storage.ErrDamaged)
 	_, err = storage.Backup(t.TempDir(), io.Discard, func(error) {})
-	require.ErrorIs(t, err, exporter.ErrNoCheckpoint)
+	require.ErrorIs(t, err, engine.ErrNoCheckpoint)
 }
 
 func TestRestoreAcceptsArchiveInAnyOrder(t *testing.T) {

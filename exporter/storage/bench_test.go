@@ -5,14 +5,14 @@ import (
 	"testing"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
 // users returns a checkpoint with a section that resembles the table of known users, with 32 bytes
 // for each of n users.
-func users(n int) *exporter.Checkpoint {
-	return &exporter.Checkpoint{Sections: []codec.Section{{Name: "users", Write: func(w *codec.Writer) {
+func users(n int) *engine.Checkpoint {
+	return &engine.Checkpoint{Sections: []codec.Section{{Name: "users", Write: func(w *codec.Writer) {
 		for i := range uint64(n) {
 			for j := range uint64(4) {
 				w.Word(i*0x9E3779B97F4A7C15 + j)

@@ -9,7 +9,7 @@ import (
 	"io"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
@@ -19,7 +19,7 @@ import (
 //	version   4 bytes, the format version
 //	checksum  4 bytes, CRC32C of the preceding 12 bytes; the layout up to here is the same in every version
 //	length    4 bytes, the size of the header
-//	header    the metadata fields of exporter.Checkpoint, such as the stream position (see encodeHeader);
+//	header    the metadata fields of engine.Checkpoint, such as the stream position (see encodeHeader);
 //	          format 1 uses a different hash of the last message and lacks the Gate, Lost and History fields
 //	checksum  4 bytes, CRC32C of the length and the header
 //	data      the concatenated sections
@@ -76,7 +76,7 @@ func (s *sumWriter) Write(p []byte) (int, error) {
 
 // encode streams a checkpoint to w. It writes sections through a small buffer, so it never holds
 // the whole checkpoint in memory.
-func encode(w io.Writer, c *exporter.Checkpoint) error {
+func encode(w io.Writer, c *engine.Checkpoint) error {
 	out := &sumWriter{w: w, sha: sha256.New()}
 	header := encodeHeader(c)
 	if len(header) > maxHeader {
@@ -118,7 +118,7 @@ func encode(w io.Writer, c *exporter.Checkpoint) error {
 	return err
 }
 
-func encodeHeader(h *exporter.Checkpoint) []byte {
+func encodeHeader(h *engine.Checkpoint) []byte {
 	fields := codec.NewWriter(nil)
 	fields.String(h.Stream)
 	fields.Int(h.Created.Unix()) // UnixNano cannot represent the zero time

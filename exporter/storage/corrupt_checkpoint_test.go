@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -21,7 +21,7 @@ type damageFixture struct {
 	store    *storage.Store
 	rejected []*storage.DamageError
 	path     string // path of the newer checkpoint
-	old, new *exporter.Checkpoint
+	old, new *engine.Checkpoint
 	content  []byte
 }
 
@@ -246,7 +246,7 @@ func TestLoadFailsIfAllCheckpointsAreDamaged(t *testing.T) {
 	}
 	_, err = v.store.Load()
 	require.ErrorIs(t, err, storage.ErrDamaged)
-	require.NotErrorIs(t, err, exporter.ErrNoCheckpoint)
+	require.NotErrorIs(t, err, engine.ErrNoCheckpoint)
 	require.Len(t, v.rejected, 2)
 	requireErrorContains(t, err, paths...)
 }

@@ -8,7 +8,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -35,7 +35,7 @@ var checkpointReaders = []struct {
 	}},
 	{"Older", func(t *testing.T, d damagedCheckpoint) {
 		save(t, d.store, checkpoint(3, 100))
-		var checkpoints []*exporter.Checkpoint
+		var checkpoints []*engine.Checkpoint
 		var errs []error
 		for cp, err := range d.store.Older() {
 			checkpoints, errs = append(checkpoints, cp), append(errs, err)

@@ -13,7 +13,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/faultfs"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -269,9 +269,9 @@ func (l *powerCutRun) run() error {
 	var rejected []error
 	s, err := storage.Open(storage.Config{Dir: "/d", FS: l.disk, Rejected: func(d *storage.DamageError) { rejected = append(rejected, d) }})
 	if err == nil {
-		var c *exporter.Checkpoint
+		var c *engine.Checkpoint
 		c, err = s.Load()
-		if dead() || err == nil || errors.Is(err, exporter.ErrNoCheckpoint) || !l.faults {
+		if dead() || err == nil || errors.Is(err, engine.ErrNoCheckpoint) || !l.faults {
 			if e := l.validate(c, err, rejected, dead()); e != nil {
 				return e
 			}
@@ -304,14 +304,14 @@ func (l *powerCutRun) fault(c *faultfs.Call, do func() error) error {
 }
 
 // validate returns an error if the result of Load is not acceptable.
-func (l *powerCutRun) validate(c *exporter.Checkpoint, err error, rejected []error, dead bool) error {
+func (l *powerCutRun) validate(c *engine.Checkpoint, err error, rejected []error, dead bool) error {
 	if dead && err != nil {
 		return nil
 	}
 	if len(rejected) > 0 && !l.faults {
 		return fmt.Errorf("rejected: %v", rejected)
 	}
-	if errors.Is(err, exporter.ErrNoCheckpoint) {
+	if errors.Is(err, engine.ErrNoCheckpoint) {
 		if l.acked > 0 {
 			return fmt.Errorf("no checkpoint and %d was saved", l.acked)
 		}

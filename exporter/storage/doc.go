@@ -1,4 +1,4 @@
-// Package storage implements exporter.Store. It keeps the data that must survive a restart in one directory, which one process locks:
+// Package storage implements engine.Store. It keeps the data that must survive a restart in one directory, which one process locks:
 //
 //   - The newest three checkpoints, called generations. Each holds the complete KPI state and its stream position
 //     (checkpoint_format.go). A new checkpoint is written to a temporary file and renamed once it is durable, so a crash or a full or

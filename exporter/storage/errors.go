@@ -4,7 +4,7 @@ import (
 	"errors"
 	"fmt"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 // ErrLocked means that another process is using the directory.
@@ -20,7 +20,7 @@ var ErrReplaced = errors.New("the directory was replaced while in use; " +
 var ErrUnlocked = errors.New("the lock file was deleted while in use; stop all exporters that use this directory, then start only one")
 
 // ErrDamaged means that checkpoints exist, but none of them is intact.
-var ErrDamaged = exporter.ErrDamaged
+var ErrDamaged = engine.ErrDamaged
 
 // Reason describes how a file is damaged. It is used as a label value, so the set of reasons is
 // fixed.

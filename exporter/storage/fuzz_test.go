@@ -11,13 +11,13 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
-func encode(t testing.TB, c *exporter.Checkpoint) []byte {
+func encode(t testing.TB, c *engine.Checkpoint) []byte {
 	t.Helper()
 	var b bytes.Buffer
 	must(t, storage.Encode(&b, c))
@@ -57,14 +57,14 @@ func FuzzDecode(f *testing.F) {
 	whole := encode(f, checkpoint(7, 300))
 	f.Add(whole)
 	f.Add(whole[:len(whole)/2])
-	f.Add(encode(f, &exporter.Checkpoint{}))
+	f.Add(encode(f, &engine.Checkpoint{}))
 	f.Add([]byte{})
 	f.Fuzz(decode)
 }
 
 // FuzzStructure decodes files that have valid checksums but arbitrary contents.
 func FuzzStructure(f *testing.F) {
-	for _, c := range []*exporter.Checkpoint{checkpoint(7, 300), {}} {
+	for _, c := range []*engine.Checkpoint{checkpoint(7, 300), {}} {
 		header, data, table := storage.Parts(encode(f, c))
 		f.Add(header, data, table)
 	}
@@ -90,7 +90,7 @@ func FuzzUnpack(f *testing.F) {
 	const name = "checkpoint-00000000000000000007-00000000000000000001.snap"
 	f.Add(archive(&tar.Header{Name: "users.key", Size: 33}, &tar.Header{Name: name, Size: 700}))
 	f.Add(archive(&tar.Header{Name: name, Size: 5, Format: tar.FormatGNU}))
-	f.Add(encode(f, &exporter.Checkpoint{}))
+	f.Add(encode(f, &engine.Checkpoint{}))
 	f.Fuzz(func(t *testing.T, b []byte) {
 		defer watchdog.Watch(b)()
 		checkpoint, _, err := storage.Unpack(bytes.NewReader(b))
@@ -122,13 +122,13 @@ func TestSparseArchiveIsRejected(t *testing.T) {
 // Encode must refuse a header or section table above the size limit, because the file could not be
 // read back.
 func TestOversizedHeaderOrTableIsNotWritten(t *testing.T) {
-	for _, c := range []*exporter.Checkpoint{
+	for _, c := range []*engine.Checkpoint{
 		{Fingerprint: string(make([]byte, 1<<20))},
 		{Sections: []codec.Section{{Name: string(make([]byte, 1<<20)), Write: func(*codec.Writer) {}}}},
 	} {
 		require.Error(t, storage.Encode(&bytes.Buffer{}, c))
 	}
-	c := &exporter.Checkpoint{Fingerprint: string(make([]byte, 1<<19))}
+	c := &engine.Checkpoint{Fingerprint: string(make([]byte, 1<<19))}
 	got, err := storage.Decode(encode(t, c))
 	must(t, err)
 	requireSame(t, got, c)

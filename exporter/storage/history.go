@@ -11,7 +11,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
@@ -105,7 +105,7 @@ func VerifyHistory(dir string, damaged func(error)) error {
 // History is the report history of an exporter, up to one of its checkpoints.
 type History struct {
 	Files      []history.File
-	Checkpoint *exporter.Checkpoint // without its sections
+	Checkpoint *engine.Checkpoint // without its sections
 	// MissedUntil is the stream time up to which the history has yet to be filled from the stream, or 0.
 	MissedUntil int64
 }
@@ -122,7 +122,7 @@ func LoadHistory(dir string) (*History, error) {
 	// The checkpoint is read first, because a day leaves the checkpoints only after it has been stored.
 	h := &History{}
 	section := collectors.RawSection{}
-	err = exporter.ErrNoCheckpoint
+	err = engine.ErrNoCheckpoint
 	for i := 0; i < len(paths) && err != nil; i++ {
 		h.Checkpoint, section, err = readSection(paths[i], history.SectionName)
 	}

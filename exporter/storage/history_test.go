@@ -12,7 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
@@ -143,7 +143,7 @@ func TestLoadHistoryJoinsTheFilesWithTheNewestIntactCheckpoint(t *testing.T) {
 	dir := t.TempDir()
 	s := open(t, dir)
 	_, err := storage.LoadHistory(dir)
-	require.ErrorIs(t, err, exporter.ErrNoCheckpoint)
+	require.ErrorIs(t, err, engine.ErrNoCheckpoint)
 	save(t, s, checkpoint(1, 10))
 	_, err = storage.LoadHistory(dir)
 	require.ErrorIs(t, err, storage.ErrNoHistory)

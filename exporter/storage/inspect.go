@@ -8,16 +8,16 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
 // Info describes a checkpoint file.
 type Info struct {
 	Path     string
-	Size     int64               // size of the checkpoint in bytes
-	Version  uint32              // format version; 0 if it cannot be read
-	Header   exporter.Checkpoint // the checkpoint's metadata, without its section data
+	Size     int64             // size of the checkpoint in bytes
+	Version  uint32            // format version; 0 if it cannot be read
+	Header   engine.Checkpoint // the checkpoint's metadata, without its section data
 	Sections []SectionInfo
 	Err      error // nil if the checkpoint is intact
 

@@ -10,7 +10,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/faultfs"
 )
@@ -174,7 +174,7 @@ func TestRemoveOlderKeepsOnlyLoadedCheckpoint(t *testing.T) {
 	requireSame(t, load(t, reopen(t, s, dir)), checkpoint(9, 100))
 }
 
-func load(t *testing.T, s *storage.Store) *exporter.Checkpoint {
+func load(t *testing.T, s *storage.Store) *engine.Checkpoint {
 	t.Helper()
 	cp, err := s.Load()
 	must(t, err)
@@ -192,7 +192,7 @@ func TestRemoveOlderReportsFilesItCannotRemove(t *testing.T) {
 		return do()
 	}
 	s := openOn(t, disk)
-	require.ErrorIs(t, s.RemoveOlder(), exporter.ErrNoCheckpoint)
+	require.ErrorIs(t, s.RemoveOlder(), engine.ErrNoCheckpoint)
 	save(t, s, checkpoint(1, 100))
 	save(t, s, checkpoint(2, 100))
 	failOn = faultfs.Remove

@@ -9,14 +9,14 @@ import (
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 // Load returns the newest intact checkpoint, and calls Config.Rejected for each newer checkpoint
-// that is damaged. It returns exporter.ErrNoCheckpoint if there are no checkpoints, and ErrDamaged
+// that is damaged. It returns engine.ErrNoCheckpoint if there are no checkpoints, and ErrDamaged
 // if all are damaged. If the newest undamaged checkpoint has an unsupported format, it returns a
 // *VersionError. If the process may not read that checkpoint, it returns fs.ErrPermission.
-func (s *Store) Load() (*exporter.Checkpoint, error) {
+func (s *Store) Load() (*engine.Checkpoint, error) {
 	if s.lock == nil {
 		return nil, errClosed
 	}
@@ -38,13 +38,13 @@ func (s *Store) Load() (*exporter.Checkpoint, error) {
 	if len(rejected) > 0 {
 		return nil, fmt.Errorf("%w: %w", ErrDamaged, errors.Join(rejected...))
 	}
-	return nil, exporter.ErrNoCheckpoint
+	return nil, engine.ErrNoCheckpoint
 }
 
 // Older yields all checkpoints except the checkpoint that Load returns, newest first. It yields an
 // error for each checkpoint that cannot be read.
-func (s *Store) Older() iter.Seq2[*exporter.Checkpoint, error] {
-	return func(yield func(*exporter.Checkpoint, error) bool) {
+func (s *Store) Older() iter.Seq2[*engine.Checkpoint, error] {
+	return func(yield func(*engine.Checkpoint, error) bool) {
 		newest := true
 		for _, g := range slices.Backward(slices.Clone(s.gens)) {
 			if newest && !g.damaged {
@@ -59,7 +59,7 @@ func (s *Store) Older() iter.Seq2[*exporter.Checkpoint, error] {
 }
 
 // load reads and verifies one checkpoint file. Any error is a *DamageError or a *VersionError.
-func load(fsys FS, path string) (*exporter.Checkpoint, error) {
+func load(fsys FS, path string) (*engine.Checkpoint, error) {
 	b, err := read(fsys, path)
 	if err != nil {
 		return nil, err
@@ -85,7 +85,7 @@ func read(fsys FS, path string) ([]byte, error) {
 
 // readSection verifies a checkpoint file and returns its header and one section, without loading the others.
 // The section has no data if it is missing from the checkpoint.
-func readSection(path, name string) (*exporter.Checkpoint, collectors.RawSection, error) {
+func readSection(path, name string) (*engine.Checkpoint, collectors.RawSection, error) {
 	section := collectors.RawSection{Name: name}
 	f, size, err := open(OS, path)
 	if err != nil {
@@ -120,7 +120,7 @@ func open(fsys FS, path string) (File, int64, error) {
 }
 
 // decode verifies every byte of b and returns the checkpoint. Its sections share memory with b.
-func decode(b []byte) (*exporter.Checkpoint, error) {
+func decode(b []byte) (*engine.Checkpoint, error) {
 	file := bytes.NewReader(b)
 	l, err := parse(file, file.Size())
 	if err != nil {

@@ -11,13 +11,13 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // layout describes the structure of a checkpoint file, as read from its header and section table.
 type layout struct {
-	header   *exporter.Checkpoint // the checkpoint's metadata, without its section data
+	header   *engine.Checkpoint // the checkpoint's metadata, without its section data
 	sections []sectionEntry
 	size     int64
 }
@@ -67,7 +67,7 @@ func parse(r io.ReaderAt, size int64) (*layout, error) {
 
 // parseHeader returns the format version, the header, and the offset of the section data. The
 // version is 0 if it cannot be read.
-func parseHeader(r io.ReaderAt, size int64) (version uint32, h *exporter.Checkpoint, start int64, err error) {
+func parseHeader(r io.ReaderAt, size int64) (version uint32, h *engine.Checkpoint, start int64, err error) {
 	prefix, err := readAt(r, 0, int(min(size, int64(prefixSize)+4)))
 	if err != nil {
 		return version, nil, 0, err
@@ -101,9 +101,9 @@ func parseHeader(r io.ReaderAt, size int64) (version uint32, h *exporter.Checkpo
 	return version, h, int64(prefixSize) + 4 + length + crcSize, err
 }
 
-func decodeHeader(version uint32, b []byte) (*exporter.Checkpoint, error) {
+func decodeHeader(version uint32, b []byte) (*engine.Checkpoint, error) {
 	r := codec.NewReader(b)
-	h := &exporter.Checkpoint{}
+	h := &engine.Checkpoint{}
 	h.Stream = r.String()
 	sec := r.Int()
 	nsec := r.Uint()

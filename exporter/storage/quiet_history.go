@@ -5,8 +5,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
@@ -19,7 +19,7 @@ func ExtendHistory(h *History, dir string, until time.Time) error {
 		return err
 	}
 	if len(paths) == 0 {
-		return exporter.ErrNoCheckpoint
+		return engine.ErrNoCheckpoint
 	}
 	cp, err := load(OS, paths[0])
 	if err != nil {

@@ -11,7 +11,7 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 const (
@@ -28,7 +28,7 @@ type Config struct {
 	Warn     func(error)        // called for harmless failures, such as an old file that cannot be removed
 }
 
-// Store is an exporter.Store that keeps its files in one locked directory.
+// Store is an engine.Store that keeps its files in one locked directory.
 type Store struct {
 	cfg       Config
 	lock      Lock
@@ -40,7 +40,7 @@ type Store struct {
 	historyLock sync.Mutex // held by SaveDay
 }
 
-var _ exporter.GenerationStore = (*Store)(nil)
+var _ engine.GenerationStore = (*Store)(nil)
 
 type generation struct {
 	path    string
@@ -115,7 +115,7 @@ func parseName(name string) (generation uint64, ok bool) {
 
 // Save writes a checkpoint to a new file, and then deletes checkpoints that are no longer needed.
 // If it fails, it removes the new file and leaves the earlier checkpoints untouched.
-func (s *Store) Save(c *exporter.Checkpoint) error {
+func (s *Store) Save(c *engine.Checkpoint) error {
 	var size byteCounter
 	if _, err := s.add(c.Seq, func(w io.Writer) error { return encode(io.MultiWriter(w, &size), c) }); err != nil {
 		return fmt.Errorf("failed to write checkpoint: %w", err)
@@ -183,7 +183,7 @@ func (s *Store) RemoveOlder() error {
 		}
 	}
 	if kept < 0 {
-		return fmt.Errorf("cannot remove older checkpoints: %w", exporter.ErrNoCheckpoint)
+		return fmt.Errorf("cannot remove older checkpoints: %w", engine.ErrNoCheckpoint)
 	}
 	for i, g := range s.gens {
 		if i != kept {

@@ -13,15 +13,15 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 // checkpoint returns a test checkpoint at sequence number n. The size argument is the total length
 // of its sections in bytes. Each n gives different contents.
-func checkpoint(n uint64, size int) *exporter.Checkpoint {
-	c := &exporter.Checkpoint{
+func checkpoint(n uint64, size int) *engine.Checkpoint {
+	c := &engine.Checkpoint{
 		Position: stream.Position{
 			Stream: "EVENTS", Created: time.Unix(1_700_000_000, 123456789).UTC(), Subjects: []string{"a.>", "b"},
 			Epoch: 3,
@@ -52,12 +52,12 @@ func pattern(n uint64, size int) []byte {
 
 // requireSame checks that a loaded checkpoint is byte for byte equal to the checkpoint that was
 // saved.
-func requireSame(t testing.TB, got, want *exporter.Checkpoint) {
+func requireSame(t testing.TB, got, want *engine.Checkpoint) {
 	t.Helper()
 	require.NoError(t, compareCheckpoints(got, want))
 }
 
-func compareCheckpoints(got, want *exporter.Checkpoint) error {
+func compareCheckpoints(got, want *engine.Checkpoint) error {
 	if !reflect.DeepEqual(got.Position, want.Position) || got.Fingerprint != want.Fingerprint || got.KeyID != want.KeyID ||
 		!slices.Equal(got.History, want.History) || got.Gate != want.Gate || got.Lost != want.Lost {
 		return fmt.Errorf("loaded %+v, want %+v", got.Position, want.Position)
@@ -83,7 +83,7 @@ func open(t testing.TB, dir string) *storage.Store {
 	return s
 }
 
-func save(t testing.TB, s *storage.Store, c *exporter.Checkpoint) {
+func save(t testing.TB, s *storage.Store, c *engine.Checkpoint) {
 	t.Helper()
 	require.NoError(t, s.Save(c))
 }
@@ -116,9 +116,9 @@ func TestRoundTrip(t *testing.T) {
 	dir := filepath.Join(t.TempDir(), "a", "b")
 	s := open(t, dir)
 	_, err := s.Load()
-	require.ErrorIs(t, err, exporter.ErrNoCheckpoint)
-	zero := &exporter.Checkpoint{}
-	for i, c := range []*exporter.Checkpoint{zero, checkpoint(5, 1000), checkpoint(4, 300_000), checkpoint(6, 10)} {
+	require.ErrorIs(t, err, engine.ErrNoCheckpoint)
+	zero := &engine.Checkpoint{}
+	for i, c := range []*engine.Checkpoint{zero, checkpoint(5, 1000), checkpoint(4, 300_000), checkpoint(6, 10)} {
 		save(t, s, c)
 		got, err := s.Load()
 		require.NoError(t, err)

@@ -9,13 +9,13 @@ import (
 	"net/http/pprof"
 	"net/netip"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 // NewDebugServer returns a server for Go profiles at /debug/pprof/ and recently rejected events at
 // /debug/rejects. Its clients can slow down the process and inspect its internals, so serve it only
 // on a listener from ListenLoopback and never on the metrics port.
-func NewDebugServer(log *slog.Logger, rejects func() []exporter.Rejected) *http.Server {
+func NewDebugServer(log *slog.Logger, rejects func() []engine.Rejected) *http.Server {
 	mux := http.NewServeMux()
 	mux.HandleFunc("GET /debug/pprof/", pprof.Index)
 	mux.HandleFunc("GET /debug/pprof/cmdline", pprof.Cmdline)

@@ -23,8 +23,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -120,12 +120,12 @@ func (s *fakeSource) Close() error { return nil }
 // nopStore is a store that persists nothing. If err is set, Save fails with it.
 type nopStore struct{ err error }
 
-func (n nopStore) Load() (*exporter.Checkpoint, error) { return nil, exporter.ErrNoCheckpoint }
-func (n nopStore) Save(*exporter.Checkpoint) error     { return n.err }
-func (nopStore) Watermark() (stream.Position, error)   { return stream.Position{}, nil }
-func (nopStore) SaveDay(history.File) error            { return nil }
-func (nopStore) SetWatermark(stream.Position) error    { return nil }
-func (nopStore) Close() error                          { return nil }
+func (n nopStore) Load() (*engine.Checkpoint, error) { return nil, engine.ErrNoCheckpoint }
+func (n nopStore) Save(*engine.Checkpoint) error     { return n.err }
+func (nopStore) Watermark() (stream.Position, error) { return stream.Position{}, nil }
+func (nopStore) SaveDay(history.File) error          { return nil }
+func (nopStore) SetWatermark(stream.Position) error  { return nil }
+func (nopStore) Close() error                        { return nil }
 
 // simulatedMessages returns n stream messages of simulated traffic.
 func simulatedMessages(n int) []stream.Message {
@@ -151,7 +151,7 @@ func messagesForSeries(series int) (list []stream.Message) {
 
 // testServer is a running engine together with its HTTP handler.
 type testServer struct {
-	*exporter.Engine
+	*engine.Engine
 	t          testing.TB
 	stream     *fakeSource
 	handler    http.Handler
@@ -163,7 +163,7 @@ type testServer struct {
 }
 
 // Read calls the engine's Read, with the test hooks applied.
-func (r *testServer) Read(f func(*collectors.Set)) exporter.Status {
+func (r *testServer) Read(f func(*collectors.Set)) engine.Status {
 	if r.broken.Load() {
 		panic("secret of the state")
 	}
@@ -172,7 +172,7 @@ func (r *testServer) Read(f func(*collectors.Set)) exporter.Status {
 	return r.Engine.Read(f)
 }
 
-func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*config.Config)) *testServer {
+func run(t testing.TB, s *fakeSource, store engine.Store, change ...func(*config.Config)) *testServer {
 	t.Helper()
 	cfg := config.Defaults()
 	cfg.KeyID, cfg.CheckpointInterval, cfg.WatchInterval = "key", time.Hour, time.Hour
@@ -182,7 +182,7 @@ func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*conf
 	r := &testServer{t: t, stream: s, log: &proctest.Output{}, aroundRead: func() {}}
 	var err error
 	log := slog.New(slog.NewTextHandler(r.log, nil))
-	r.Engine, err = exporter.New(cfg, store, log)
+	r.Engine, err = engine.New(cfg, store, log)
 	require.NoError(t, err)
 	r.handler = Handler(r, Options{Log: log, Reload: func() (string, error) { return "", r.reload() }})
 	server := httptest.NewServer(r.handler)
@@ -201,9 +201,9 @@ func run(t testing.TB, s *fakeSource, store exporter.Store, change ...func(*conf
 }
 
 // idleEngine returns an engine that has not been started.
-func idleEngine(t testing.TB) *exporter.Engine {
+func idleEngine(t testing.TB) *engine.Engine {
 	t.Helper()
-	e, err := exporter.New(config.Defaults(), nopStore{}, slog.New(slog.DiscardHandler))
+	e, err := engine.New(config.Defaults(), nopStore{}, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	return e
 }
@@ -225,7 +225,7 @@ func (r *testServer) waitUntilLive(seq uint64) {
 	r.t.Helper()
 	proctest.Until(r.t, "engine is live", func() bool {
 		s := r.Status()
-		return s.Phase == exporter.PhaseLive && s.Position.Seq >= seq
+		return s.Phase == engine.PhaseLive && s.Position.Seq >= seq
 	}, r.log.String)
 }
 

@@ -25,7 +25,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
@@ -306,7 +306,7 @@ func toolCalls(t *testing.T, page string) map[string]float64 {
 // next checkpoint.
 type noCheckpointStore struct{ *storage.Store }
 
-func (noCheckpointStore) Save(*exporter.Checkpoint) error { return errors.New("killed") }
+func (noCheckpointStore) Save(*engine.Checkpoint) error { return errors.New("killed") }
 
 // A scraper must see each new counter at 0 first, and at its real value in the next scrape. No
 // scraper may ever see a counter decrease. The test uses four scrapers, of which two share an IP

@@ -13,7 +13,7 @@ import (
 	dto "github.com/prometheus/client_model/go"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
@@ -32,17 +32,17 @@ const (
 
 // Engine is the subset of *exporter.Engine that the handlers use. The methods are documented there.
 type Engine interface {
-	Read(f func(*collectors.Set)) exporter.Status
+	Read(f func(*collectors.Set)) engine.Status
 	RecordScrape(at stream.Position)
-	Status() exporter.Status
+	Status() engine.Status
 	Healthy() bool
-	Digests() exporter.Digests
-	Rejects() []exporter.Rejected
+	Digests() engine.Digests
+	Rejects() []engine.Rejected
 	EventMistakes() []string
 	BotProblems() map[string][]string
 	TraceReports() []tracesummary.Report
-	Registry() exporter.Registry
-	Gather(s exporter.Status) ([]*dto.MetricFamily, error)
+	Registry() engine.Registry
+	Gather(s engine.Status) ([]*dto.MetricFamily, error)
 	// Labels returns the constant labels that are added to every series.
 	Labels() map[string]string
 }
@@ -139,7 +139,7 @@ func ready(e Engine) http.HandlerFunc {
 	return func(w http.ResponseWriter, _ *http.Request) {
 		status := e.Status()
 		if status.AllRejected {
-			w.Header().Set(WarningHeader, "all recent events were rejected: "+exporter.AllRejectedRemedy)
+			w.Header().Set(WarningHeader, "all recent events were rejected: "+engine.AllRejectedRemedy)
 		}
 		if ok, why := status.Ready(); !ok {
 			http.Error(w, "not ready: "+why, http.StatusServiceUnavailable)

@@ -19,7 +19,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -334,7 +334,7 @@ func TestReloadRejectsUntrustedHost(t *testing.T) {
 }
 
 // unhealthyEngine is an engine that fails its liveness check.
-type unhealthyEngine struct{ *exporter.Engine }
+type unhealthyEngine struct{ *engine.Engine }
 
 func (unhealthyEngine) Healthy() bool { return false }
 
@@ -370,8 +370,8 @@ func TestListenLoopbackRejectsOtherAddresses(t *testing.T) {
 func TestDebugServer(t *testing.T) {
 	l, err := ListenLoopback("127.0.0.1:0")
 	require.NoError(t, err)
-	s := NewDebugServer(slog.New(slog.DiscardHandler), func() []exporter.Rejected {
-		return []exporter.Rejected{{Sequence: 7, Reason: "malformed"}}
+	s := NewDebugServer(slog.New(slog.DiscardHandler), func() []engine.Rejected {
+		return []engine.Rejected{{Sequence: 7, Reason: "malformed"}}
 	})
 	for _, timeout := range []time.Duration{s.ReadHeaderTimeout, s.ReadTimeout, s.WriteTimeout, s.IdleTimeout} {
 		require.Positive(t, timeout)

@@ -12,7 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
 )
 
@@ -47,7 +47,7 @@ func newGatherer(e Engine, log *slog.Logger) *gatherer {
 // is canceled if the snapshot is revoked, which aborts the scrapes that are still reading it.
 type lease struct {
 	*expose.Snapshot
-	status exporter.Status // engine status when the snapshot was taken; if KPIs were withheld, the snapshot is empty
+	status engine.Status // engine status when the snapshot was taken; if KPIs were withheld, the snapshot is empty
 	context.Context
 	revoke  context.CancelFunc
 	created time.Time    // time just before copying started
@@ -94,7 +94,7 @@ func (g *gatherer) acquire(requested time.Time, maxAge time.Duration) *lease {
 // new series in several short passes first, so that event processing is never blocked for long. It
 // saves the snapshot's stream position before returning, so that the exporter does not serve lower
 // counters after a crash.
-func (g *gatherer) fill(c *expose.Snapshot) exporter.Status {
+func (g *gatherer) fill(c *expose.Snapshot) engine.Status {
 	for start := time.Now(); ; {
 		complete := false
 		status := g.engine.Read(func(set *collectors.Set) { complete = g.layout.Copy(c, set, time.Now().UnixNano()) })

@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
@@ -35,7 +35,7 @@ var statusPageTemplate = template.Must(template.New("status").Funcs(template.Fun
 }).Parse(statusPageHTML))
 
 type statusPageData struct {
-	Status  exporter.Status
+	Status  engine.Status
 	Ready   bool
 	Reason  string
 	Version string
@@ -59,7 +59,7 @@ type statusPageData struct {
 	Storage          *StorageProblem // nil if there is none
 	UnstoredRequests string          // number of requests that the HTTP receiver failed to store; empty if there were none
 
-	Rejects          []exporter.Rejected
+	Rejects          []engine.Rejected
 	AllRejectedFix   string // advice for a stream whose events are all rejected
 	DoubleCountFix   string // advice for chats that are counted twice
 	RejectedRequests string // summary of the requests that the HTTP receiver rejected for a bad token or path
@@ -94,7 +94,7 @@ func newStatusPage(g *gatherer, o Options) http.Handler {
 		defer kpis.release()
 		data := statusPageData{Status: kpis.status, Version: versionString(), Now: time.Now(), DoubleCountFix: mistakes.DoubleCountHint,
 			Mistakes: g.engine.EventMistakes(), HasReport: o.Report != nil, Dashboards: dashboards}
-		data.AllRejectedFix = exporter.AllRejectedRemedy
+		data.AllRejectedFix = engine.AllRejectedRemedy
 		data.Receiver = o.Receiver
 		data.SendCommand = o.SendCommand
 		data.TypePrefix = cmp.Or(o.TypePrefix, event.DefaultTypePrefix)

@@ -16,8 +16,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
@@ -33,7 +33,7 @@ func statusPageWithReport(t *testing.T, events []event.Event) string {
 	}
 	cfg, log := config.Defaults(), slog.New(slog.DiscardHandler)
 	require.NoError(t, cfg.Set("limits.bots", "100"))
-	e, err := exporter.New(cfg, nopStore{}, log)
+	e, err := engine.New(cfg, nopStore{}, log)
 	require.NoError(t, err)
 	done := make(chan error, 1)
 	go func() { done <- e.Run(t.Context(), newStream(list...)) }()

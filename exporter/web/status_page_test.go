@@ -19,8 +19,8 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
@@ -76,7 +76,7 @@ func TestStatusPageAndKPIsMatchGoldenFile(t *testing.T) {
 		cfg := config.Defaults()
 		cfg.WatchInterval, cfg.CheckpointInterval = 24*time.Hour, 24*time.Hour
 		cfg.KPIs.Session.Windows = []time.Duration{time.Hour, 30 * time.Hour}
-		e, err := exporter.New(cfg, nopStore{errors.New("the disk is full")}, slog.New(slog.DiscardHandler))
+		e, err := engine.New(cfg, nopStore{errors.New("the disk is full")}, slog.New(slog.DiscardHandler))
 		require.NoError(t, err)
 		ctx, end := context.WithCancel(t.Context())
 		done := make(chan error, 1)

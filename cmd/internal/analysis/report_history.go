@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -101,7 +101,7 @@ func (in *eventInput) quietUntil(ctx context.Context, at stream.Position, mayBeO
 }
 
 // otherStream says why the flags select another stream than the stream of a checkpoint, or returns "".
-func (in *eventInput) otherStream(cp *exporter.Checkpoint, extent stream.Extent, available bool) string {
+func (in *eventInput) otherStream(cp *engine.Checkpoint, extent stream.Extent, available bool) string {
 	isDefault := cli.ConnectionFlags(jetstream.Config{URLs: []string{cli.DefaultServer}}, in.source) == nil
 	sameSubjects := slices.Equal(slices.Sorted(slices.Values(cp.Subjects)), slices.Sorted(slices.Values(in.source.Subjects)))
 	// A stream that replaced the exporter's stream was created after the last counted message.

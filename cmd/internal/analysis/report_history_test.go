@@ -13,8 +13,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/partition"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
@@ -41,7 +41,7 @@ func storageAfterUpgrade(t *testing.T, cfg config.Config, position stream.Positi
 	dir := t.TempDir()
 	store, err := storage.Open(storage.Config{Dir: cli.CheckpointDir(dir), Warn: func(err error) { t.Error(err) }})
 	require.NoError(t, err)
-	checkpoint := &exporter.Checkpoint{Position: position, Fingerprint: cfg.Fingerprint(), Sections: append(set.Sections(), recorder.Section())}
+	checkpoint := &engine.Checkpoint{Position: position, Fingerprint: cfg.Fingerprint(), Sections: append(set.Sections(), recorder.Section())}
 	require.NoError(t, store.Save(checkpoint))
 	require.NoError(t, store.Close())
 	return dir
@@ -78,7 +78,7 @@ func TestHistoryOfAQuietStreamReachesUpToNow(t *testing.T) {
 
 func TestDataDirectoryIsEnoughForAnyStream(t *testing.T) {
 	in := inputWithBudget(t, defaultBudget)
-	cp := &exporter.Checkpoint{Position: stream.Position{Stream: "CHATS", Subjects: []string{"chats.>"}}}
+	cp := &engine.Checkpoint{Position: stream.Position{Stream: "CHATS", Subjects: []string{"chats.>"}}}
 	require.Empty(t, in.otherStream(cp, stream.Extent{}, false))
 	require.Equal(t, "the exporter has --nats.stream=CHATS and --nats.subjects=chats.>", in.otherStream(cp, stream.Extent{}, true))
 }

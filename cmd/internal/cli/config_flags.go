@@ -7,8 +7,8 @@ import (
 	"path/filepath"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 )
 
@@ -85,7 +85,7 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 		case err == nil:
 			cfg = cfg.InheritFrom(fingerprint)
 		case Inherited("BOT_EXPORTER_STORAGE_PATH", *f.storagePath): // Container images set the variable even if there is no state.
-		case errors.Is(err, exporter.ErrNoCheckpoint): // The status page suggests the flag as soon as the exporter has started.
+		case errors.Is(err, engine.ErrNoCheckpoint): // The status page suggests the flag as soon as the exporter has started.
 			warn(fmt.Sprintf("--storage.path=%s is ignored, because the exporter has not written a checkpoint yet", *f.storagePath))
 		default:
 			return cfg, fmt.Errorf("--storage.path=%s: %w", *f.storagePath, err)
@@ -99,7 +99,7 @@ func (f *SettingFlags) Config(warn WarnFunc) (config.Config, error) {
 func storedFingerprint(state string) (string, error) {
 	paths, err := storage.List(CheckpointDir(state))
 	if err == nil && len(paths) == 0 {
-		err = exporter.ErrNoCheckpoint
+		err = engine.ErrNoCheckpoint
 	}
 	if err != nil {
 		return "", err

@@ -10,8 +10,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
@@ -70,7 +70,7 @@ func TestStoredSettingsComeFromTheNewestCheckpoint(t *testing.T) {
 	for zone, legacyFlags := range map[string][]string{"Asia/Tokyo": nil, "Europe/Rome": suggestion} {
 		stored := config.Defaults().WithLegacyDefaults(legacyFlags != nil)
 		require.NoError(t, stored.Set("time.zone", zone))
-		require.NoError(t, store.Save(&exporter.Checkpoint{Position: stream.Position{Stream: "S"}, Fingerprint: stored.Fingerprint()}))
+		require.NoError(t, store.Save(&engine.Checkpoint{Position: stream.Position{Stream: "S"}, Fingerprint: stored.Fingerprint()}))
 		cfg, err := f.Config(nil)
 		require.NoError(t, err)
 		assert.Equal(t, zone, cfg.KPIs.Session.Location.String())

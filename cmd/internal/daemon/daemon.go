@@ -21,8 +21,8 @@ import (
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
@@ -86,7 +86,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		signal.Notify(hangups, syscall.SIGHUP) // By default, SIGHUP would terminate the process.
 		defer signal.Stop(hangups)
 	}
-	var currentEngine atomic.Pointer[exporter.Engine] // nil until the engine has been created
+	var currentEngine atomic.Pointer[engine.Engine] // nil until the engine has been created
 	if d.debugAddress != "" {
 		end, err := serveProfiles(d.debugAddress, log, &currentEngine)
 		if err != nil {
@@ -114,13 +114,13 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	if err := d.loadKey(); err != nil {
 		return err
 	}
-	engine, err := exporter.New(d.cfg, store, log)
+	eng, err := engine.New(d.cfg, store, log)
 	if err != nil {
 		return addOwnershipHint(err, d.storagePath, os.Getuid())
 	}
-	currentEngine.Store(engine)
+	currentEngine.Store(eng)
 	for _, reason := range damaged {
-		engine.CheckpointRejected(reason)
+		eng.CheckpointRejected(reason)
 	}
 
 	// Start the embedded server, if any, and connect to the stream.
@@ -134,7 +134,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		d.nats.Embedded = broker
 		url := d.nats.Embedded.URL()
 		log.Info("started NATS server", "url", url)
-		engine.Registry().MustRegister(storageCollector{broker.Usage})
+		eng.Registry().MustRegister(storageCollector{broker.Usage})
 		d.webOptions.Storage = func() *web.StorageProblem { return storageProblem(broker.Usage(), d.source.Stream) }
 		if d.onBroker != nil {
 			if err := d.onBroker(broker); err != nil {
@@ -144,8 +144,8 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 	d.source.Failed = &jetstream.LastError{}
 	d.nats.Observer = jetstream.Observer{
-		Connected:    func(string) { engine.SetConnected(true) },
-		Disconnected: func(error) { engine.SetConnected(false) },
+		Connected:    func(string) { eng.SetConnected(true) },
+		Disconnected: func(error) { eng.SetConnected(false) },
 		Failed:       func(err error) { d.source.Failed.Set(d.addNoServerHint(err)) },
 		// The NATS client never reconnects once it has closed the connection, so exit and let the
 		// service manager restart the process.
@@ -157,7 +157,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 	defer nc.Close()
 	d.source.Logger = log
-	d.source.Report = d.reportFunc(engine)
+	d.source.Report = d.reportFunc(eng)
 	d.source.MaxEventSize = d.cfg.Events.MaxSize
 	d.source.StaleConsumer = store.Consumer()
 	d.source.OnCreateConsumer = func(name string) {
@@ -176,13 +176,13 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		clientConfig = jetstream.Config{URLs: []string{clientConfig.Embedded.URL()}}
 	}
 	d.webOptions.ConnectionFlags = cli.ConnectionFlags(cli.WithAbsolutePaths(clientConfig), d.source)
-	reporter, fill := d.newReporter(engine, store)
+	reporter, fill := d.newReporter(eng, store)
 	d.webOptions.Report = reporter
 	reload := func() (needsRestart string, err error) {
 		if reporter != nil {
 			defer reporter.Reset()
 		}
-		return engine.Reload(d.reload, d.log.ApplyConfig)
+		return eng.Reload(d.reload, d.log.ApplyConfig)
 	}
 	d.webOptions.Log = log
 	d.webOptions.Windows = d.cfg.KPIs.Session.Windows
@@ -190,7 +190,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	if d.httpReload {
 		d.webOptions.Reload = reload
 	}
-	combined := combinedHealth{engine, broker}
+	combined := combinedHealth{eng, broker}
 	server := web.NewServer(web.Handler(combined, d.webOptions), log)
 	listening := make(chan struct{}) // closed once the web server accepts connections
 	markListening := sync.OnceFunc(func() { close(listening) })
@@ -214,25 +214,25 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	if broker != nil {
 		// The first attempt precedes the receiver, whose events would not be in the checkpoint.
 		limits := d.newLimitChanger(nc, broker)
-		saved := engine.Position()
+		saved := eng.Position()
 		limits.apply(ctx, saved)
-		background.Go(func() { limits.retry(ctx, engine, saved) })
+		background.Go(func() { limits.retry(ctx, eng, saved) })
 		background.Go(func() { d.logStorageProblems(ctx, broker.Usage) })
 	} else {
 		background.Go(func() { d.warnAboutIgnoredLimits(ctx, nc) })
 	}
 	if d.receiver != nil {
-		if err := source.Ensure(ctx, engine.Position()); err != nil {
+		if err := source.Ensure(ctx, eng.Position()); err != nil {
 			log.Warn("failed to create stream; will retry", "err", err) // The engine will try again to create it.
 		}
 		background.Go(func() {
-			if err := d.runReceiver(ctx, engine); err != nil {
+			if err := d.runReceiver(ctx, eng); err != nil {
 				fail(fmt.Errorf("event receiver failed: %w", err))
 			}
 		})
 	}
 	background.Go(func() { notifySystemd(ctx, listening, combined, log) })
-	background.Go(func() { relaxGC(ctx, func() bool { return engine.Status().CaughtUp }) })
+	background.Go(func() { relaxGC(ctx, func() bool { return eng.Status().CaughtUp }) })
 	background.Go(func() {
 		for {
 			select {
@@ -250,7 +250,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		})
 	}
 	seedBaselines := func() {
-		engine.SeedBaselines(ctx, func() ([]history.File, error) { return storage.ListHistory(cli.CheckpointDir(d.storagePath)) })
+		eng.SeedBaselines(ctx, func() ([]history.File, error) { return storage.ListHistory(cli.CheckpointDir(d.storagePath)) })
 	}
 	if fill != nil && fill.pending.Load() {
 		background.Go(func() { fill.run(ctx, seedBaselines) })
@@ -258,7 +258,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		seedBaselines()
 	}
 	d.warnAboutSharedTickSubject()
-	background.Go(func() { d.publishTicks(ctx, source, engine) })
+	background.Go(func() { d.publishTicks(ctx, source, eng) })
 
 	// Run the engine until ctx is canceled. Log limiting is turned off before the engine stops, so
 	// that no shutdown message is dropped.
@@ -268,7 +268,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 		d.log.Limiter.Off()
 		end()
 	})
-	err = engine.Run(engineCtx, source)
+	err = eng.Run(engineCtx, source)
 	stop()
 	shutdownCtx, done := context.WithTimeout(context.Background(), cli.ShutdownTimeout)
 	defer done()
@@ -281,7 +281,7 @@ func (d *daemon) run(ctx context.Context) (err error) {
 
 // runReceiver accepts events over HTTP until ctx is canceled. It uses its own NATS connections, so
 // that publishing does not delay the engine's requests.
-func (d *daemon) runReceiver(ctx context.Context, engine *exporter.Engine) error {
+func (d *daemon) runReceiver(ctx context.Context, eng *engine.Engine) error {
 	log := d.log.With("component", "receive")
 	nc, err := jetstream.Connect(ctx, jetstream.Config{Embedded: d.nats.Embedded, Name: "bot-exporter receive", Logger: log})
 	if err != nil {
@@ -289,7 +289,7 @@ func (d *daemon) runReceiver(ctx context.Context, engine *exporter.Engine) error
 	}
 	defer nc.Close()
 	c := receiverConfig(d.cfg, d.source, d.subjectPrefix, log)
-	c.Metrics = engine.Registry()
+	c.Metrics = eng.Registry()
 	c.Chats.Conn, err = jetstream.Connect(ctx, jetstream.Config{Embedded: d.nats.Embedded, Name: "bot-exporter receive, chats"})
 	if err != nil {
 		return cli.IgnoreCanceled(ctx, err)
@@ -326,12 +326,12 @@ func (d *daemon) loadKey() (err error) {
 // reportFunc returns the callback for the periodic inspection of the stream. The callback passes
 // the results to the engine: advice on the stream's settings, the replication lag and the NATS
 // server's clock offset.
-func (d *daemon) reportFunc(engine *exporter.Engine) func(jetstream.Report) {
+func (d *daemon) reportFunc(eng *engine.Engine) func(jetstream.Report) {
 	return func(r jetstream.Report) {
-		engine.SetAdvice(slices.DeleteFunc(r.Advice, d.isNeedlessAdvice))
-		engine.SetOriginLag(r.OriginLag)
+		eng.SetAdvice(slices.DeleteFunc(r.Advice, d.isNeedlessAdvice))
+		eng.SetOriginLag(r.OriginLag)
 		if r.HasClockOffset {
-			engine.SetBrokerClockOffset(r.ClockOffset)
+			eng.SetBrokerClockOffset(r.ClockOffset)
 		}
 	}
 }
@@ -358,16 +358,16 @@ func embeddedConfig(dir, address string, log *slog.Logger) *embedded.Config {
 // serveProfiles starts the debug server, which serves pprof profiles and the most recently rejected
 // events. The returned function stops it. The server does not stop with a context, so that profiles
 // are also available during startup and shutdown.
-func serveProfiles(address string, log *slog.Logger, engine *atomic.Pointer[exporter.Engine]) (end func(), err error) {
+func serveProfiles(address string, log *slog.Logger, eng *atomic.Pointer[engine.Engine]) (end func(), err error) {
 	listener, err := web.ListenLoopback(address)
 	if err != nil {
 		return nil, fmt.Errorf("--debug.listen-address: %w; use a free loopback address, such as 127.0.0.1:6060", err)
 	}
-	server := web.NewDebugServer(log, func() []exporter.Rejected {
-		if e := engine.Load(); e != nil {
+	server := web.NewDebugServer(log, func() []engine.Rejected {
+		if e := eng.Load(); e != nil {
 			return e.Rejects()
 		}
-		return []exporter.Rejected{}
+		return []engine.Rejected{}
 	})
 	done := make(chan struct{})
 	go func() {

@@ -22,7 +22,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -127,31 +127,31 @@ func (d testDaemon) start(t *testing.T) (address string, stop func()) {
 }
 
 // newEngine returns an engine with the daemon's settings and storage, but does not run it.
-func (d testDaemon) newEngine(t *testing.T) (*exporter.Engine, *storage.Store) {
+func (d testDaemon) newEngine(t *testing.T) (*engine.Engine, *storage.Store) {
 	t.Helper()
 	store, err := storage.Open(storage.Config{Dir: cli.CheckpointDir(d.storagePath)})
 	require.NoError(t, err)
 	t.Cleanup(func() { require.NoError(t, store.Close()) })
 	require.NoError(t, d.loadKey())
-	engine, err := exporter.New(d.cfg, store, d.log.Logger)
+	eng, err := engine.New(d.cfg, store, d.log.Logger)
 	require.NoError(t, err)
-	return engine, store
+	return eng, store
 }
 
 // startEngine runs only the daemon's engine, and waits until it has caught up.
-func (d testDaemon) startEngine(t *testing.T, s testStream) (*exporter.Engine, *storage.Store) {
+func (d testDaemon) startEngine(t *testing.T, s testStream) (*engine.Engine, *storage.Store) {
 	t.Helper()
-	engine, store := d.newEngine(t)
-	d.runEngine(t, engine, s)
-	return engine, store
+	eng, store := d.newEngine(t)
+	d.runEngine(t, eng, s)
+	return eng, store
 }
 
-func (d testDaemon) runEngine(t *testing.T, engine *exporter.Engine, s testStream) {
+func (d testDaemon) runEngine(t *testing.T, eng *engine.Engine, s testStream) {
 	t.Helper()
 	source, err := jetstream.NewSource(s.nc, d.source)
 	require.NoError(t, err)
-	inBackground(t, func(ctx context.Context) error { return engine.Run(ctx, source) })
-	proctest.Until(t, "the engine is live", func() bool { return engine.Status().Phase == exporter.PhaseLive }, d.logged.String)
+	inBackground(t, func(ctx context.Context) error { return eng.Run(ctx, source) })
+	proctest.Until(t, "the engine is live", func() bool { return eng.Status().Phase == engine.PhaseLive }, d.logged.String)
 }
 
 func listenLocally(t *testing.T) net.Listener {

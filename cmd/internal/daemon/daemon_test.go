@@ -18,8 +18,8 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -85,20 +85,20 @@ func TestStreamReportReachesTheEngine(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: t.TempDir()})
 	require.NoError(t, err)
 	defer store.Close()
-	engine, err := exporter.New(config.Defaults(), store, slog.New(slog.DiscardHandler))
+	eng, err := engine.New(config.Defaults(), store, slog.New(slog.DiscardHandler))
 	require.NoError(t, err)
 	for _, embedded := range []*embedded.Config{nil, {}} {
-		report := (&daemon{embedded: embedded}).reportFunc(engine)
+		report := (&daemon{embedded: embedded}).reportFunc(eng)
 		alone, short := stream.Advice{Setting: "num_replicas"}, stream.Advice{Setting: "max_age"}
 		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 7, ClockOffset: 3 * time.Second, HasClockOffset: true})
 		report(jetstream.Report{Advice: []stream.Advice{alone, short}, OriginLag: 8, ClockOffset: time.Second})
 		if embedded == nil {
-			require.Equal(t, []stream.Advice{alone, short}, engine.Status().Advice)
+			require.Equal(t, []stream.Advice{alone, short}, eng.Status().Advice)
 		} else {
-			require.Equal(t, []stream.Advice{short}, engine.Status().Advice)
+			require.Equal(t, []stream.Advice{short}, eng.Status().Advice)
 		}
 	}
-	families, err := engine.Registry().Gather()
+	families, err := eng.Registry().Gather()
 	require.NoError(t, err)
 	values := map[string]float64{}
 	for _, f := range families {

@@ -8,7 +8,7 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
@@ -45,7 +45,7 @@ func ReceiveCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		defer r.close()
 		if *debug != "" {
-			end, err := serveProfiles(*debug, log.Logger, &atomic.Pointer[exporter.Engine]{})
+			end, err := serveProfiles(*debug, log.Logger, &atomic.Pointer[engine.Engine]{})
 			switch {
 			case err == nil:
 				defer end()

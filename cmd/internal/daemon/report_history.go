@@ -7,7 +7,7 @@ import (
 	"log/slog"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -21,7 +21,7 @@ const pollInterval = 20 * time.Millisecond
 
 // historyReports calculates reports from the history that the engine records.
 type historyReports struct {
-	engine *exporter.Engine
+	engine *engine.Engine
 	dir    string // the directory of the checkpoints
 	stream *streamReader
 	fill   *historyFill
@@ -82,7 +82,7 @@ func (h *historyReports) waitForEvents(ctx context.Context, progress func(done, 
 	return waitForEngineAndFill(ctx, h.engine.Status, h.fill, progress)
 }
 
-func waitForEngineAndFill(ctx context.Context, current func() exporter.Status, fill *historyFill, progress func(done, all uint64)) error {
+func waitForEngineAndFill(ctx context.Context, current func() engine.Status, fill *historyFill, progress func(done, all uint64)) error {
 	start := current()
 	for status := start; ; status = current() {
 		switch seq := status.Position.Seq; {
@@ -117,7 +117,7 @@ func (h *historyReports) source() (*report.History, error) {
 	}
 	source := &report.History{
 		Files: history.JoinUntil(stored, unstored, now), Settings: h.engine.ConfiguredSettings().KPIs.Session,
-		Live: status.Phase == exporter.PhaseLive, MissedUntil: h.engine.HistoryMissedUntil(),
+		Live: status.Phase == engine.PhaseLive, MissedUntil: h.engine.HistoryMissedUntil(),
 	}
 	source.OnDamage = func(l history.Label, err error) {
 		h.log.Error("failed to read report history", "path", storage.HistoryPath(h.dir, l), "err", err)

@@ -9,7 +9,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
@@ -22,8 +22,8 @@ const (
 
 // historyFill records the days that an earlier release has counted, as far as the stream still holds them.
 type historyFill struct {
-	engine *exporter.Engine
-	store  exporter.Store
+	engine *engine.Engine
+	store  engine.Store
 	stream *streamReader
 	log    *slog.Logger
 
@@ -31,9 +31,9 @@ type historyFill struct {
 	done, all atomic.Uint64 // progress in messages
 }
 
-func newHistoryFill(engine *exporter.Engine, store exporter.Store, stream *streamReader, log *slog.Logger) *historyFill {
-	f := &historyFill{engine: engine, store: store, stream: stream, log: log}
-	f.pending.Store(engine.HistoryMissedUntil() != 0)
+func newHistoryFill(eng *engine.Engine, store engine.Store, stream *streamReader, log *slog.Logger) *historyFill {
+	f := &historyFill{engine: eng, store: store, stream: stream, log: log}
+	f.pending.Store(eng.HistoryMissedUntil() != 0)
 	return f
 }
 

@@ -17,7 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -72,7 +72,7 @@ func TestHistoryIsFilledFromTheStreamAfterAnUpgrade(t *testing.T) {
 
 // flakyStore fails to save one day.
 type flakyStore struct {
-	exporter.Store
+	engine.Store
 	failAt, calls int
 }
 
@@ -87,13 +87,13 @@ func (s *flakyStore) SaveDay(history.File) error {
 func TestFailedFillIsReportedAndDoesNotBlockReports(t *testing.T) {
 	s := startStream(t, 4, 3)
 	d := upgradedDaemon(t, s)
-	engine, store := d.startEngine(t, s)
+	eng, store := d.startEngine(t, s)
 	for day := 1; day <= 2; day++ {
-		_, fill := d.reportConfig(engine, &flakyStore{failAt: day})
+		_, fill := d.reportConfig(eng, &flakyStore{failAt: day})
 		require.ErrorIs(t, fill.attempt(t.Context()), syscall.ENOSPC, "day %d", day)
 		require.EqualValues(t, 2, fill.all.Load())
 	}
-	_, fill := d.reportConfig(engine, store)
+	_, fill := d.reportConfig(eng, store)
 	limit := debug.SetMemoryLimit(1 << 20)
 	fill.run(t.Context(), func() {})
 	debug.SetMemoryLimit(limit)
@@ -102,7 +102,7 @@ func TestFailedFillIsReportedAndDoesNotBlockReports(t *testing.T) {
 
 	d.nats.URLs = nil // Each attempt now fails without using the network.
 	synctest.Test(t, func(t *testing.T) {
-		_, fill := d.reportConfig(engine, store)
+		_, fill := d.reportConfig(eng, store)
 		require.True(t, fill.pending.Load())
 		go fill.run(t.Context(), func() {})
 		time.Sleep(time.Second)
@@ -114,7 +114,7 @@ func TestFailedFillIsReportedAndDoesNotBlockReports(t *testing.T) {
 		waits = append(waits, match[1])
 	}
 	assert.Equal(t, strings.Fields("10s 20s 40s 1m20s 2m40s 5m20s 10m40s 21m20s 42m40s 1h0m0s 1h0m0s"), waits)
-	source, err := (&historyReports{engine: engine, dir: t.TempDir()}).source()
+	source, err := (&historyReports{engine: eng, dir: t.TempDir()}).source()
 	require.NoError(t, err)
 	assert.Equal(t, []string{`The days before the upgrade are incomplete. For the reason, search the exporter's log for ` +
 		`"failed to fill the report history from the stream".`}, source.Warnings)
@@ -123,12 +123,12 @@ func TestFailedFillIsReportedAndDoesNotBlockReports(t *testing.T) {
 func TestFillAndNewLimitsWaitUntilTheEngineHasCaughtUp(t *testing.T) {
 	d := upgradedDaemon(t, startStream(t, 1))
 	d.nats.URLs = nil
-	engine, store := d.newEngine(t)
+	eng, store := d.newEngine(t)
 	synctest.Test(t, func(t *testing.T) {
-		_, fill := d.reportConfig(engine, store)
+		_, fill := d.reportConfig(eng, store)
 		limits := &limitChanger{pending: []streamLimit{maxAgeLimit(oneDay)}} // An attempt would panic without a connection.
 		go fill.run(t.Context(), func() {})
-		go limits.retry(t.Context(), engine, stream.Position{})
+		go limits.retry(t.Context(), eng, stream.Position{})
 		time.Sleep(time.Minute)
 		assert.True(t, fill.pending.Load())
 	})
@@ -137,13 +137,13 @@ func TestFillAndNewLimitsWaitUntilTheEngineHasCaughtUp(t *testing.T) {
 func TestFillSkipsAStreamWithoutEventsFromBeforeTheUpgrade(t *testing.T) {
 	s := startStream(t, 2)
 	d := upgradedDaemon(t, s)
-	engine, _ := d.newEngine(t)
+	eng, _ := d.newEngine(t)
 	store := &flakyStore{}
-	_, fill := d.reportConfig(engine, store)
+	_, fill := d.reportConfig(eng, store)
 	require.NoError(t, fill.attempt(t.Context()))
 	require.Equal(t, 1, store.calls, "the last message that was counted before the upgrade belongs to the fill")
 
-	_, fill = d.reportConfig(engine, store)
+	_, fill = d.reportConfig(eng, store)
 	_, err := s.js.Publish("a.events.shop.web", userMessage(9, time.Now(), ""))
 	require.NoError(t, err)
 	s.keepNewest(t, 1)

@@ -15,7 +15,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
@@ -56,8 +56,8 @@ func TestReportsUseTheSettingsAndSuggestWhyOnlyForStoredEvents(t *testing.T) {
 	file := writeFile(t, "users: {windows: [2d]}")
 	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir(), "--time.zone=Asia/Tokyo", "--config.file="+file)...)
 	d.webOptions.ConnectionFlags = []string{"--nats.stream=EVENTS"}
-	engine, store := d.newEngine(t)
-	c, _ := d.reportConfig(engine, store)
+	eng, store := d.newEngine(t)
+	c, _ := d.reportConfig(eng, store)
 	assert.Equal(t, "Asia/Tokyo", c.Zone.String())
 	assert.Equal(t, []time.Duration{2 * oneDay}, c.Windows)
 	assert.Same(t, d.log.Logger, c.Log)
@@ -68,7 +68,7 @@ func TestReportsUseTheSettingsAndSuggestWhyOnlyForStoredEvents(t *testing.T) {
 
 	s.keepNewest(t, 1)
 	assert.NotEmpty(t, why(noonDaysAgo(9), today), "the stream is not looked up for each command")
-	c, _ = d.reportConfig(engine, store)
+	c, _ = d.reportConfig(eng, store)
 	assert.NotEmpty(t, why(noonDaysAgo(3), today))
 	assert.Empty(t, why(noonDaysAgo(3).Add(-time.Second), today))
 	assert.NotEmpty(t, why(time.Time{}, noonDaysAgo(2)), "without a start, one day of events is enough")
@@ -78,8 +78,8 @@ func TestReportsUseTheSettingsAndSuggestWhyOnlyForStoredEvents(t *testing.T) {
 func TestOddPeriodsAreReplayedWhileTheStreamHasTheirEvents(t *testing.T) {
 	s := startStream(t, 5, 4, 4, 3, 1)
 	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir())...)
-	engine, store := d.startEngine(t, s)
-	c, _ := d.reportConfig(engine, store)
+	eng, store := d.startEngine(t, s)
+	c, _ := d.reportConfig(eng, store)
 	days := periodOptions(t, dateDaysAgo(4), dateDaysAgo(3))
 	odd := periodOptions(t, dateDaysAgo(4)+"T01:01:01Z", dateDaysAgo(3)+"T23:01:01Z")
 	replayed := func(o report.Options) (messages uint64) {
@@ -99,11 +99,11 @@ func TestOddPeriodsAreReplayedWhileTheStreamHasTheirEvents(t *testing.T) {
 	assert.Zero(t, replayed(odd))
 	assert.Empty(t, d.logged.lines("failed to replay"))
 
-	_, err := engine.SaveCheckpoint()
+	_, err := eng.SaveCheckpoint()
 	require.NoError(t, err)
 	var files []string
 	proctest.Until(t, "the finished days have left the engine", func() bool {
-		unstored, _ := engine.UnstoredHistory(time.Unix(0, 0))
+		unstored, _ := eng.UnstoredHistory(time.Unix(0, 0))
 		files, _ = filepath.Glob(d.storagePath + "/checkpoints/history/" + dateDaysAgo(3) + "*")
 		return len(unstored) == 1
 	}, d.logged.String)
@@ -116,17 +116,17 @@ func TestOddPeriodsAreReplayedWhileTheStreamHasTheirEvents(t *testing.T) {
 func TestReportsWarnAboutAPartitionAndAStoppedEngine(t *testing.T) {
 	const partial = "This report covers only partition 1/2. For a report on all partitions, set --prometheus.url."
 	d := parseDaemon(t, "--storage.path="+t.TempDir(), "--partition=1/2")
-	engine, _ := d.newEngine(t)
-	source, err := (&historyReports{engine: engine, dir: t.TempDir()}).source()
+	eng, _ := d.newEngine(t)
+	source, err := (&historyReports{engine: eng, dir: t.TempDir()}).source()
 	require.NoError(t, err)
 	assert.Equal(t, []string{"The exporter is not reading the stream at the moment, so the newest events may be missing. " +
 		"Its status page shows the reason."}, source.Warnings)
-	assert.Equal(t, engine.ConfiguredSettings().KPIs.Session, source.Settings)
-	_, err = (&historyReports{engine: engine, dir: writeFile(t, "")}).source()
+	assert.Equal(t, eng.ConfiguredSettings().KPIs.Session, source.Settings)
+	_, err = (&historyReports{engine: eng, dir: writeFile(t, "")}).source()
 	require.ErrorIs(t, err, syscall.ENOTDIR)
 
-	reader := parseDaemon(t, startStream(t, 2, 1).flags()...).newStreamReader(engine)
-	reports := &historyReports{engine: engine, dir: t.TempDir(), stream: reader}
+	reader := parseDaemon(t, startStream(t, 2, 1).flags()...).newStreamReader(eng)
+	reports := &historyReports{engine: eng, dir: t.TempDir(), stream: reader}
 	text := reportText(t, web.ReportConfig{Make: reports.read}, periodOptions(t, "3d", ""), ignoreProgress)
 	assert.Equal(t, 2, strings.Count(text, partial), "in the CSV file and on the page")
 }
@@ -136,38 +136,38 @@ func TestReplayWarnsOnceAboutRejectedEvents(t *testing.T) {
 	_, err := s.js.Publish("a.events.shop.web", []byte("not an event"))
 	require.NoError(t, err)
 	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir())...)
-	engine, _ := d.newEngine(t)
+	eng, _ := d.newEngine(t)
 
-	text := reportText(t, web.ReportConfig{Make: d.newStreamReader(engine).replay}, periodOptions(t, "3d", ""), ignoreProgress)
+	text := reportText(t, web.ReportConfig{Make: d.newStreamReader(eng).replay}, periodOptions(t, "3d", ""), ignoreProgress)
 
 	assert.Equal(t, 2, strings.Count(text, "rejected events are missing from the results (1 event)"), "in the CSV file and on the page")
 }
 
 func TestReportsWaitOnlyForKnownEvents(t *testing.T) {
-	behind := func(seq, remaining uint64) exporter.Status {
-		return exporter.Status{Position: stream.Position{Applied: stream.Applied{Seq: seq}}, Remaining: remaining}
+	behind := func(seq, remaining uint64) engine.Status {
+		return engine.Status{Position: stream.Position{Applied: stream.Applied{Seq: seq}}, Remaining: remaining}
 	}
-	live := func(seq, pending uint64) exporter.Status {
-		return exporter.Status{Position: stream.Position{Applied: stream.Applied{Seq: seq}}, Pending: pending, CaughtUp: true}
+	live := func(seq, pending uint64) engine.Status {
+		return engine.Status{Position: stream.Position{Applied: stream.Applied{Seq: seq}}, Pending: pending, CaughtUp: true}
 	}
-	saving := exporter.Status{Phase: exporter.PhaseCatchingUp, Reason: "the settings have changed"}
+	saving := engine.Status{Phase: engine.PhaseCatchingUp, Reason: "the settings have changed"}
 	unsaved := saving
 	unsaved.CheckpointFailed = true
 	for name, c := range map[string]struct {
-		statuses []exporter.Status // the wait must end at the last status
+		statuses []engine.Status // the wait must end at the last status
 		progress []string
 	}{
-		"idle":           {[]exporter.Status{live(10, 0)}, nil},
-		"failed":         {[]exporter.Status{{Reason: "no server"}}, nil},
-		"new settings":   {[]exporter.Status{saving, saving, live(10, 0)}, nil},
-		"full disk":      {[]exporter.Status{saving, unsaved}, nil},
-		"catching up":    {[]exporter.Status{behind(10, 7), behind(13, 5), behind(2, 9), live(18, 0)}, []string{"0/7", "3/8", "0/9"}},
-		"steady backlog": {[]exporter.Status{live(10, 5), live(14, 1), live(15, 9)}, nil},
-		"backlog gone":   {[]exporter.Status{live(10, 5), live(12, 0)}, nil},
+		"idle":           {[]engine.Status{live(10, 0)}, nil},
+		"failed":         {[]engine.Status{{Reason: "no server"}}, nil},
+		"new settings":   {[]engine.Status{saving, saving, live(10, 0)}, nil},
+		"full disk":      {[]engine.Status{saving, unsaved}, nil},
+		"catching up":    {[]engine.Status{behind(10, 7), behind(13, 5), behind(2, 9), live(18, 0)}, []string{"0/7", "3/8", "0/9"}},
+		"steady backlog": {[]engine.Status{live(10, 5), live(14, 1), live(15, 9)}, nil},
+		"backlog gone":   {[]engine.Status{live(10, 5), live(12, 0)}, nil},
 	} {
 		t.Run(name, func(t *testing.T) {
 			calls := 0
-			current := func() exporter.Status {
+			current := func() engine.Status {
 				require.Less(t, calls, len(c.statuses), "the wait must have ended")
 				calls++
 				return c.statuses[calls-1]
@@ -186,7 +186,7 @@ func TestReportsWaitOnlyForKnownEvents(t *testing.T) {
 		fill.all.Store(8)
 		ctx, cancel := context.WithCancel(t.Context())
 		defer cancel()
-		err := waitForEngineAndFill(ctx, func() exporter.Status { return live(1, 0) }, &fill, func(done, all uint64) {
+		err := waitForEngineAndFill(ctx, func() engine.Status { return live(1, 0) }, &fill, func(done, all uint64) {
 			assert.Equal(t, []uint64{3, 8}, []uint64{done, all})
 			cancel()
 		})

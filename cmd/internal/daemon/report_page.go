@@ -12,7 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
@@ -47,16 +47,16 @@ func (f *reportFlags) prometheusSource(warn cli.WarnFunc) *report.Prometheus {
 
 // newReporter returns the calculator for /report, or nil if the page is disabled. If the page reads the exporter's
 // history, newReporter also returns the fill for that history, which the caller must run.
-func (d *daemon) newReporter(engine *exporter.Engine, store exporter.Store) (*web.Reporter, *historyFill) {
+func (d *daemon) newReporter(eng *engine.Engine, store engine.Store) (*web.Reporter, *historyFill) {
 	if !d.report.enabled {
 		return nil, nil
 	}
-	c, fill := d.reportConfig(engine, store)
+	c, fill := d.reportConfig(eng, store)
 	return web.NewReporter(c), fill
 }
 
-func (d *daemon) reportConfig(engine *exporter.Engine, store exporter.Store) (web.ReportConfig, *historyFill) {
-	session := engine.ConfiguredSettings().KPIs.Session
+func (d *daemon) reportConfig(eng *engine.Engine, store engine.Store) (web.ReportConfig, *historyFill) {
+	session := eng.ConfiguredSettings().KPIs.Session
 	c := web.ReportConfig{Zone: session.Location, Windows: session.Windows, Log: d.log.Logger}
 	flags := slices.Concat(d.webOptions.ConnectionFlags, d.webOptions.SettingFlags, cli.LegacySettingFlags(d.storagePath))
 	c.Why = analysis.SuggestWhy(flags)
@@ -65,8 +65,8 @@ func (d *daemon) reportConfig(engine *exporter.Engine, store exporter.Store) (we
 		c.Make = prometheusReports{source}.make
 		return c, nil
 	}
-	h := &historyReports{engine: engine, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(engine), log: d.log.Logger}
-	h.fill = newHistoryFill(engine, store, h.stream, h.log)
+	h := &historyReports{engine: eng, dir: cli.CheckpointDir(d.storagePath), stream: d.newStreamReader(eng), log: d.log.Logger}
+	h.fill = newHistoryFill(eng, store, h.stream, h.log)
 	c.Make = h.make
 	c.Why = h.onlyForStoredEvents(c.Why)
 	return c, h.fill

@@ -11,8 +11,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
@@ -41,14 +41,14 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: dir})
 	require.NoError(t, err)
 	defer store.Close()
-	engine, err := exporter.New(config.Defaults(), store, log)
+	eng, err := engine.New(config.Defaults(), store, log)
 	require.NoError(t, err)
 
 	ctx, stop := context.WithCancel(t.Context())
 	source, err := jetstream.NewSource(nc, jetstream.Options{Stream: "EVENTS"})
 	require.NoError(t, err)
 	ended := make(chan error)
-	go func() { ended <- engine.Run(ctx, source) }()
+	go func() { ended <- eng.Run(ctx, source) }()
 	defer func() {
 		stop()
 		require.NoError(t, <-ended)
@@ -58,8 +58,8 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 	replayed := func(limit uint64, from string) (read uint64) {
 		period, err := report.ParsePeriod(from, "", time.Now().Add(time.Second), time.UTC)
 		require.NoError(t, err)
-		stream := &streamReader{engine, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, limit}
-		h := historyReports{engine, dir, stream, newHistoryFill(engine, store, stream, log), log}
+		stream := &streamReader{eng, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, limit}
+		h := historyReports{eng, dir, stream, newHistoryFill(eng, store, stream, log), log}
 		require.NoError(t, h.waitForEvents(t.Context(), func(_, _ uint64) {}))
 		r, err := h.make(t.Context(), report.Options{Period: period}, func(done, _ uint64) { read = done })
 		require.NoError(t, err)
@@ -82,7 +82,7 @@ func TestReplayForAReportIsLimited(t *testing.T) {
 		info.Config.MaxMsgs = events - 1
 		_, err = js.UpdateStream(&info.Config)
 		require.NoError(t, err)
-		h := historyReports{stream: &streamReader{engine, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, 0}}
+		h := historyReports{stream: &streamReader{eng, jetstream.Config{Embedded: server}, jetstream.Options{Stream: "EVENTS"}, 0}}
 		why := h.onlyForStoredEvents(func(string, report.Pair, timetext.TimeRange) string { return "why" })
 		require.Empty(t, why("", report.Pair{}, timetext.TimeRange{From: time.Now().Add(-time.Hour)}))
 		require.Equal(t, "why", why("", report.Pair{}, timetext.TimeRange{From: time.Now()}))

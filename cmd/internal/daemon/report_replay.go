@@ -10,7 +10,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -32,17 +32,17 @@ var errNotEnoughMemory = errors.New("the exporter came close to its memory limit
 
 // streamReader reads the stream a second time, next to the engine.
 type streamReader struct {
-	engine      *exporter.Engine
+	engine      *engine.Engine
 	nats        jetstream.Config
 	source      jetstream.Options
 	maxMessages uint64 // for a report
 }
 
-func (d *daemon) newStreamReader(engine *exporter.Engine) *streamReader {
+func (d *daemon) newStreamReader(eng *engine.Engine) *streamReader {
 	// Copy only what identifies the server and the stream. The callbacks belong to the engine's connection
 	// and consumer, and a report must never create the stream.
 	s := &streamReader{
-		engine: engine, nats: d.nats, maxMessages: maxReportMessages,
+		engine: eng, nats: d.nats, maxMessages: maxReportMessages,
 		source: jetstream.Options{API: d.source.API, Stream: d.source.Stream, Subjects: d.source.Subjects},
 	}
 	s.nats.Name = "bot-exporter /report"
@@ -93,9 +93,9 @@ func (s *streamReader) replay(ctx context.Context, o report.Options, progress fu
 
 // replayPause returns the pause between two batches of a replay. While the engine has a backlog, the
 // replay pauses for as long as it has worked.
-func replayPause(engine exporter.Status, worked time.Duration) time.Duration {
+func replayPause(eng engine.Status, worked time.Duration) time.Duration {
 	const maxPause = 100 * time.Millisecond
-	if engine.Pending > backlogMessages {
+	if eng.Pending > backlogMessages {
 		return min(worked, maxPause)
 	}
 	return 0

@@ -11,7 +11,7 @@ import (
 	"github.com/stretchr/testify/assert"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 )
 
@@ -33,9 +33,9 @@ func TestStreamWithoutValidEventsIsNoReadFailure(t *testing.T) {
 }
 
 func TestReplayPausesOnlyWhileTheEngineHasABacklog(t *testing.T) {
-	assert.Zero(t, replayPause(exporter.Status{Pending: 1000}, time.Second))
-	assert.Equal(t, 7*time.Millisecond, replayPause(exporter.Status{Pending: 1001}, 7*time.Millisecond))
-	assert.Equal(t, 100*time.Millisecond, replayPause(exporter.Status{Pending: 1001}, time.Second))
+	assert.Zero(t, replayPause(engine.Status{Pending: 1000}, time.Second))
+	assert.Equal(t, 7*time.Millisecond, replayPause(engine.Status{Pending: 1001}, 7*time.Millisecond))
+	assert.Equal(t, 100*time.Millisecond, replayPause(engine.Status{Pending: 1001}, time.Second))
 }
 
 func TestReplayMayUseSeventyPercentOfTheMemoryLimit(t *testing.T) {

@@ -12,7 +12,7 @@ import (
 	"github.com/prometheus/common/model"
 
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -174,21 +174,21 @@ func (c *limitChanger) change(ctx context.Context, l streamLimit, saved stream.P
 
 // retry applies the pending limits after the engine has caught up. It returns when none is left, or
 // when ctx is canceled.
-func (c *limitChanger) retry(ctx context.Context, engine *exporter.Engine, saved stream.Position) {
+func (c *limitChanger) retry(ctx context.Context, eng *engine.Engine, saved stream.Position) {
 	for wait := minLimitRetry; len(c.pending) > 0; {
 		select {
 		case <-ctx.Done():
 			return
 		case <-time.After(wait):
 		}
-		if !engine.Status().ServesKPIs() {
+		if !eng.Status().ServesKPIs() {
 			continue
 		}
 		wait = min(2*wait, maxLimitRetry)
 		if c.unsaved {
-			at, err := engine.SaveCheckpoint()
+			at, err := eng.SaveCheckpoint()
 			if err != nil && c.broker.ReleaseReserve() {
-				at, err = engine.SaveCheckpoint()
+				at, err = eng.SaveCheckpoint()
 			}
 			if err != nil {
 				continue // the engine has logged the error

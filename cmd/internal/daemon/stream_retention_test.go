@@ -10,7 +10,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -71,9 +71,9 @@ func TestSizeLimitDeletesEventsOnlyWhenTheStorageIsNearlyFull(t *testing.T) {
 	require.False(t, c.unsaved, "waiting for the storage to fill up needs no checkpoints")
 
 	c.usage = func() embedded.Usage { return embedded.Usage{Used: 81, Limit: 100} }
-	engine, _ := d.newEngine(t)
-	d.runEngine(t, engine, s)
-	c.retry(t.Context(), engine, stream.Position{})
+	eng, _ := d.newEngine(t)
+	d.runEngine(t, eng, s)
+	c.retry(t.Context(), eng, stream.Position{})
 	assert.EqualValues(t, 1<<10, streamInfo(t, s.js, "EVENTS").Config.MaxBytes)
 	assert.Equal(t, []string{
 		`WARN msg="--nats.create-max-bytes is not applied until the storage is nearly full" stream=EVENTS to=1KB advice="the limit would ` +
@@ -121,12 +121,12 @@ func TestOnlyFailedLimitsAreRetriedAndAFailureIsLoggedOnce(t *testing.T) {
 
 // fullStore cannot save checkpoints while it is full.
 type fullStore struct {
-	exporter.Store
+	engine.Store
 	full     atomic.Bool
 	failures atomic.Int64
 }
 
-func (s *fullStore) Save(c *exporter.Checkpoint) error {
+func (s *fullStore) Save(c *engine.Checkpoint) error {
 	if s.full.Load() {
 		s.failures.Add(1)
 		return syscall.ENOSPC
@@ -140,14 +140,14 @@ func TestEventsAreKeptWhileNoCheckpointCanBeWritten(t *testing.T) {
 	_, disk := d.newEngine(t)
 	store := &fullStore{Store: disk}
 	store.full.Store(true)
-	engine, err := exporter.New(d.cfg, store, d.log.Logger)
+	eng, err := engine.New(d.cfg, store, d.log.Logger)
 	require.NoError(t, err)
-	d.runEngine(t, engine, s)
+	d.runEngine(t, eng, s)
 	c := d.newLimitChanger(s.nc, s.server)
 	c.apply(t.Context(), stream.Position{})
 	before := store.failures.Load()
 	inBackground(t, func(ctx context.Context) error {
-		c.retry(ctx, engine, stream.Position{})
+		c.retry(ctx, eng, stream.Position{})
 		return nil
 	})
 	proctest.Until(t, "more checkpoints have failed", func() bool { return store.failures.Load() >= before+2 }, d.logged.String)

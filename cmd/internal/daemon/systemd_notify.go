@@ -10,12 +10,12 @@ import (
 	systemd "github.com/coreos/go-systemd/v22/daemon"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 // statusSource is the part of the engine whose state is reported to systemd.
 type statusSource interface {
-	Status() exporter.Status
+	Status() engine.Status
 	Healthy() bool
 }
 
@@ -27,7 +27,7 @@ const notifyInterval = time.Second
 // The service is ready as soon as the web server listens. Waiting for the stream would block the
 // machine's boot while NATS is down. Reading the status takes the lock that the engine holds while
 // it applies events, so the watchdog detects a hung engine.
-func notifySystemd(ctx context.Context, listening <-chan struct{}, engine statusSource, log *slog.Logger) {
+func notifySystemd(ctx context.Context, listening <-chan struct{}, eng statusSource, log *slog.Logger) {
 	send := func(state ...string) bool {
 		sent, err := systemd.SdNotify(false, strings.Join(state, "\n"))
 		if err != nil {
@@ -50,13 +50,13 @@ func notifySystemd(ctx context.Context, listening <-chan struct{}, engine status
 	defer tick.Stop()
 	lastText := ""
 	for {
-		status := engine.Status()
+		status := eng.Status()
 		var state []string
 		if text := statusText(status); text != lastText {
 			lastText = text
 			state = append(state, "STATUS="+text)
 		}
-		if watchdog > 0 && engine.Healthy() {
+		if watchdog > 0 && eng.Healthy() {
 			state = append(state, systemd.SdNotifyWatchdog)
 		}
 		if len(state) > 0 {
@@ -75,11 +75,11 @@ func notifySystemd(ctx context.Context, listening <-chan struct{}, engine status
 }
 
 // statusText returns one line for systemctl status.
-func statusText(s exporter.Status) string {
+func statusText(s engine.Status) string {
 	switch ok, why := s.Ready(); {
 	case ok:
 		return fmt.Sprintf("following stream %s", s.Position.Stream)
-	case s.Phase == exporter.PhaseCatchingUp:
+	case s.Phase == engine.PhaseCatchingUp:
 		return fmt.Sprintf("catching up: %s left", cli.Plural(s.Remaining, "message"))
 	default:
 		return strings.ReplaceAll(why, "\n", "; ")

@@ -16,19 +16,19 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
 
 type fakeEngine struct {
 	web.Engine
-	status    exporter.Status
+	status    engine.Status
 	unhealthy bool
 }
 
-func (f *fakeEngine) Healthy() bool           { return !f.unhealthy }
-func (f *fakeEngine) Status() exporter.Status { return f.status }
+func (f *fakeEngine) Healthy() bool         { return !f.unhealthy }
+func (f *fakeEngine) Status() engine.Status { return f.status }
 
 // The exporter must send its status and watchdog pings to systemd, which kills a service that sends
 // no ping for WatchdogSec. Pings must be at most half of WatchdogSec apart, even if that setting is
@@ -60,24 +60,24 @@ func TestNotifySystemdSendsStatusAndWatchdogPings(t *testing.T) {
 					all = append(all, strings.ReplaceAll(string(b[:n]), "\n", " "))
 				}
 			}
-			f := fakeEngine{status: exporter.Status{Phase: exporter.PhaseConnecting, Reason: "no\nserver"}}
+			f := fakeEngine{status: engine.Status{Phase: engine.PhaseConnecting, Reason: "no\nserver"}}
 			ctx, cancel := context.WithCancel(t.Context())
 			open := make(chan struct{})
-			engine := &lockedEngine{engine: &f}
-			go notifySystemd(ctx, open, engine, slog.New(slog.DiscardHandler))
+			eng := &lockedEngine{engine: &f}
+			go notifySystemd(ctx, open, eng, slog.New(slog.DiscardHandler))
 			require.Equal(t, "STATUS=starting STATUS=connecting: no; server WATCHDOG=1", receivedAfter(time.Millisecond))
 			for range 100 {
 				require.Contains(t, receivedAfter(min(watchdog/2, notifyInterval)), "WATCHDOG=1")
 			}
 			close(open)
 			require.Contains(t, receivedAfter(0), "READY=1")
-			engine.change(func() { f.status = exporter.Status{Phase: exporter.PhaseCatchingUp, Remaining: 7} })
+			eng.change(func() { f.status = engine.Status{Phase: engine.PhaseCatchingUp, Remaining: 7} })
 			require.Contains(t, receivedAfter(notifyInterval), "STATUS=catching up: 7 messages left")
-			engine.change(func() {
-				f.status, f.unhealthy = exporter.Status{Phase: exporter.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
+			eng.change(func() {
+				f.status, f.unhealthy = engine.Status{Phase: engine.PhaseLive, Position: stream.Position{Stream: "EV"}}, true
 			})
 			require.Equal(t, "STATUS=following stream EV", receivedAfter(notifyInterval), "an unhealthy engine must not ping the watchdog")
-			engine.change(func() { f.unhealthy = false })
+			eng.change(func() { f.unhealthy = false })
 			require.Contains(t, receivedAfter(notifyInterval), "WATCHDOG=1")
 			cancel()
 			require.Equal(t, "STOPPING=1 STATUS=stopping", receivedAfter(0))
@@ -97,7 +97,7 @@ func (e *lockedEngine) change(f func()) {
 	f()
 }
 
-func (e *lockedEngine) Status() (s exporter.Status) {
+func (e *lockedEngine) Status() (s engine.Status) {
 	e.change(func() { s = e.engine.Status() })
 	return s
 }

@@ -12,7 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
@@ -43,9 +43,9 @@ func TestOnlyTheEmbeddedServerGetsTicksByDefault(t *testing.T) {
 }
 
 func TestDefaultTicksNeedAnEventAndAFollowedStream(t *testing.T) {
-	_, ok := lastStored(exporter.Status{Phase: exporter.PhaseLive})
+	_, ok := lastStored(engine.Status{Phase: engine.PhaseLive})
 	require.False(t, ok, "no event has arrived yet")
-	_, ok = lastStored(exporter.Status{Phase: exporter.PhaseMismatch, FirstMessageTime: 1})
+	_, ok = lastStored(engine.Status{Phase: engine.PhaseMismatch, FirstMessageTime: 1})
 	require.False(t, ok, "the stream does not match the state")
 }
 
@@ -83,7 +83,7 @@ func TestLastChatOfAQuietBotGetsItsOutcome(t *testing.T) {
 }
 
 func TestQuietTimeStartsAtTheNewestMessage(t *testing.T) {
-	at, ok := lastStored(exporter.Status{Phase: exporter.PhaseLive, FirstMessageTime: 1, LastEvent: 5, Position: stream.Position{Applied: stream.Applied{Time: 7}}})
+	at, ok := lastStored(engine.Status{Phase: engine.PhaseLive, FirstMessageTime: 1, LastEvent: 5, Position: stream.Position{Applied: stream.Applied{Time: 7}}})
 	require.True(t, ok)
 	require.Equal(t, time.Unix(0, 7), at)
 }

@@ -13,7 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
-	"github.com/bot-exporter/bot-exporter/exporter"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
 )
 
 // position says where a message is in the input. The zero value stands for the input as a whole.
@@ -80,7 +80,7 @@ func (c *checker) warnIfAllRejected(w io.Writer) {
 	for _, reason := range slices.Sorted(maps.Keys(c.rejectedByReason)) {
 		reasons = append(reasons, fmt.Sprintf("%d %s", c.rejectedByReason[reason], reason))
 	}
-	fmt.Fprintf(w, "all events were rejected (%s): %s\n", strings.Join(reasons, ", "), exporter.AllRejectedRemedy)
+	fmt.Fprintf(w, "all events were rejected (%s): %s\n", strings.Join(reasons, ", "), engine.AllRejectedRemedy)
 }
 
 // printTotals prints the warnings about the input as a whole, and a last line with the totals.

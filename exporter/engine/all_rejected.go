@@ -1,0 +1,55 @@
+package engine
+
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// AllRejectedRemedy tells the user what to do if all events are rejected.
+const AllRejectedRemedy = "events must follow the schema in deploy/events/README.md; " + stream.BridgeAdvice
+
+// maxRejectedInARow is the longest run of rejected messages that still passes for stray mistakes among valid events.
+// A receiver's report is one message, because valid events may have arrived between the rejections that it adds up.
+const maxRejectedInARow = 20
+
+// rejectionRun tracks the rejected messages since the last valid event. Ticks neither extend nor end a run.
+type rejectionRun struct {
+	length     int
+	afterValid bool // whether a valid event has arrived since startup
+	logged     bool
+}
+
+// allRejected reports whether the stream has had only invalid events, either so far or lately. The caller must hold e.mu.
+func (e *Engine) allRejected() bool {
+	if e.rejectionRun.length > maxRejectedInARow {
+		return true
+	}
+	if e.rejectionRun.afterValid {
+		return false
+	}
+	// Unlike the run, the counters survive a restart.
+	hadValid := e.hasCounted(collectors.Events) || e.hasCounted(collectors.EventsIgnored)
+	return !hadValid && e.hasCounted(collectors.EventsRejected)
+}
+
+// hasCounted reports whether any series of a counter is above zero.
+func (e *Engine) hasCounted(counter *metric.Def) bool {
+	for _, f := range e.set.Families() {
+		if series, ok := f.(metric.Scalars); ok && f.Def() == counter {
+			return slices.ContainsFunc(series.Read(nil, 0), func(n float64) bool { return n > 0 })
+		}
+	}
+	return false
+}
+
+// warnIfAllRejected logs at most one warning for each run. The caller must hold e.mu.
+func (e *Engine) warnIfAllRejected() {
+	if e.rejectionRun.logged || !e.allRejected() {
+		return
+	}
+	e.rejectionRun.logged = true
+	e.log.Warn("all recent events were rejected; run bot-exporter check --nats to see why", "advice", AllRejectedRemedy)
+}

@@ -1,0 +1,131 @@
+package engine
+
+import (
+	"context"
+	"errors"
+	"log/slog"
+	"slices"
+	"strconv"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// storeWithoutBaselines returns a store that has counted the messages, and has a report history but no baselines.
+func storeWithoutBaselines(t *testing.T, messages []stream.Message) *memoryStore {
+	t.Helper()
+	store := &memoryStore{}
+	historyAfter(t, messages, store, store.storedDays)
+	cp := store.newest()
+	cp.Raw = slices.DeleteFunc(cp.Raw, func(s collectors.RawSection) bool { return s.Name == collectors.BaselinesSection })
+	return store
+}
+
+func (s *memoryStore) listDays() ([]history.File, error) { return s.storedDays(), nil }
+
+func (r *runningEngine) servesBaselines() bool {
+	return r.scrape(collectors.BaselineObserved.Name)[collectors.BaselineObserved.Name] != nil
+}
+
+func TestSeededBaselinesAreServedAfterACheckpointAndSurviveACrash(t *testing.T) {
+	t.Parallel()
+	all := messagesOfDays()
+	upgradeAt := len(all) - 100
+	store := storeWithoutBaselines(t, all[:upgradeAt])
+	failure := errors.New("disk failure")
+	store.failSaves(failure)
+	b := newBroker(all[:upgradeAt])
+	r := run(t, testConfig(), b, store)
+	r.waitLive(b.last())
+	r.SeedBaselines(t.Context(), store.listDays)
+	require.ErrorIs(t, r.checkpointer.save(), failure)
+	require.True(t, r.servesKPIs())
+	require.False(t, r.servesBaselines())
+
+	store.failSaves(nil)
+	require.NoError(t, r.checkpointer.save())
+	require.Zero(t, r.value(collectors.BaselineObservations))
+
+	store.failSaves(failure)
+	b.publish(all[upgradeAt:]...)
+	r.waitLive(b.last())
+	require.Positive(t, r.value(collectors.BaselineExpected))
+	want := r.state()
+	require.ErrorIs(t, r.close(), failure)
+
+	r = runWith(t, testConfig(), newBroker(all), store, func(e *Engine) { e.SeedBaselines(t.Context(), store.listDays) })
+	r.waitLive(b.last())
+	require.Equal(t, want, r.state())
+	require.NotContains(t, r.log.String(), "seeded")
+}
+
+func TestUnreadableHistoryDoesNotStopTheBaselines(t *testing.T) {
+	t.Parallel()
+	all := messagesOfDays()
+	for name, listErr := range map[string]error{"damaged file": nil, "unreadable directory": errors.New("disk failure")} {
+		t.Run(name, func(t *testing.T) {
+			store := storeWithoutBaselines(t, all)
+			list := func() ([]history.File, error) {
+				if listErr != nil {
+					return nil, listErr
+				}
+				first := store.days[0].From
+				earlier := history.Label{Range: history.Range{From: first - int64(time.Hour), To: first}}
+				return []history.File{history.InMemory(earlier, []byte("damaged"))}, nil
+			}
+			r := runWith(t, testConfig(), newBroker(all), store, func(e *Engine) { e.SeedBaselines(t.Context(), list) })
+			r.waitFor("the baselines are served", r.servesBaselines)
+			require.Contains(t, r.log.String(), seedingFailed)
+		})
+	}
+}
+
+func TestCanceledSeedingIsNotSaved(t *testing.T) {
+	t.Parallel()
+	store := storeWithoutBaselines(t, messagesOfDays())
+	e, err := New(testConfig(), store, slog.New(slog.DiscardHandler))
+	require.NoError(t, err)
+	ctx, cancel := context.WithCancel(t.Context())
+	cancel()
+	e.SeedBaselines(ctx, store.listDays)
+	cp, _, err := e.snapshotCheckpoint(nil)
+	require.NoError(t, err)
+	require.False(t, cp.hasBaselines())
+}
+
+func TestEraseAndRekeyKeepTheBaselines(t *testing.T) {
+	t.Parallel()
+	store, users := storeWithHistory(t, testConfig())
+	saved := store.newest().Raw
+	want := saved[slices.IndexFunc(saved, func(s collectors.RawSection) bool { return s.Name == collectors.BaselinesSection })]
+	_, err := Erase(testConfig(), store, users, noopBegin)
+	require.NoError(t, err)
+	_, err = Rekey(testConfig(), store, func() ([16]byte, string, error) { return [16]byte{1}, "new", nil })
+	require.NoError(t, err)
+	require.Contains(t, store.newest().Raw, want)
+}
+
+func TestBoundOnBaselinesIsLoggedOnce(t *testing.T) {
+	t.Parallel()
+	const tools = 8000
+	var all []stream.Message
+	for i := range tools + 1 {
+		e := event.New(event.ToolCalled, "/shop", strconv.Itoa(i), time.Date(2026, 3, 2, 6, 0, 0, 0, time.UTC))
+		e.Bot, e.Channel, e.Tool = strconv.Itoa(i/100), "web", e.ID
+		all = append(all, stream.Message{Seq: uint64(i + 1), Time: e.Time, Data: e.AppendJSON(nil, "")})
+	}
+	b := newBroker(all[:tools-2])
+	r := run(t, testConfig(), b, &memoryStore{})
+	for i, want := range []int{0, 1, 1} {
+		b.publish(all[tools-2+i])
+		r.waitLive(b.last())
+		require.Equal(t, want, strings.Count(r.log.String(), "maximum number of baselines"))
+	}
+}

@@ -1,0 +1,252 @@
+package engine
+
+import (
+	"errors"
+	"fmt"
+	"log/slog"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/history"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+)
+
+// Engine owns the KPI state. It applies the messages from a source to the state, writes
+// checkpoints, and lets scrapes read the state between two batches.
+type Engine struct {
+	cfg          config.Config
+	source       stream.Source // set by Run
+	store        Store
+	log          *slog.Logger
+	metrics      *selfMetrics
+	partition    *partitionCheck // used only by the goroutine that applies messages; nil if the stream is not partitioned
+	checkpointer *checkpointer
+	watermark    scrapeWatermark
+	digests      digester
+	// tailMissingSince is the time at which a replicated stream was first seen to lack its newest
+	// messages. It is zero if no messages are missing.
+	tailMissingSince time.Time
+	reloading        sync.Mutex
+	querying         sync.Mutex // serializes the calls to Check and Peek while the source is open
+	loadErr          error      // why no checkpoint could be loaded; set to nil once the engine recounts the stream instead
+	freshStart       bool       // whether the engine started without a checkpoint
+
+	decoderConfig atomic.Pointer[event.Config] // a copy of e.active.Events that the decoding goroutine can read without the lock
+
+	mu              sync.Mutex    // guards the fields below; held while applying a batch or copying the state
+	active          config.Config // the settings in effect, which are initially the checkpoint's settings
+	fingerprint     string        // cached result of e.active.Fingerprint()
+	settingsPending bool          // whether the configured settings (e.cfg) still have to replace e.active
+	settingsSaved   bool          // whether a checkpoint records the last settings change
+	set             *collectors.Set
+	recorder        *history.Recorder // records the report history of set
+	position        stream.Position
+	history         appliedHistory
+	rejects         rejectHistory
+	rejectionRun    rejectionRun
+	mistakes        *mistakes.Detector
+	traceSummaries  tracesummary.Board
+	baselinesFull   bool // whether the engine has warned about the bound on baselines
+	// gate is the number of messages that must have been applied before KPIs are served. It is
+	// normally the number that the last scrape included, so that no counter appears to decrease
+	// after a restart.
+	gate   uint64
+	lost   uint64 // number of messages that the broker lost after they had been applied or scraped
+	status Status
+}
+
+// New returns an Engine that continues from the newest checkpoint in the store. It fails if that
+// checkpoint is incompatible with the configuration, because continuing would mix incompatible
+// data.
+func New(cfg config.Config, store Store, log *slog.Logger) (*Engine, error) {
+	if err := cfg.Validate(); err != nil {
+		return nil, err
+	}
+	e := &Engine{
+		cfg: cfg, store: store, log: log, settingsSaved: true,
+		set:      collectors.New(cfg.KPIs),
+		mistakes: mistakes.NewDetector(log),
+		status:   Status{Phase: PhaseConnecting},
+		digests:  digester{every: digestInterval, pauseFactor: digestPauseFactor},
+	}
+	e.recorder = history.NewRecorder(e.set, cfg.KPIs.Session.Location)
+	e.activate(cfg)
+	e.metrics = newSelfMetrics(e)
+	if cfg.Partition.Enabled() {
+		e.partition = &partitionCheck{partition: cfg.Partition, misplaced: e.metrics.misplaced, log: log}
+	}
+	e.checkpointer = newCheckpointer(cfg, store, log, e.metrics, e)
+	if err := e.restore(); err != nil {
+		return nil, err
+	}
+	e.restoreWatermark()
+	return e, nil
+}
+
+func (e *Engine) restore() error {
+	cp, err := e.store.Load()
+	switch {
+	case errors.Is(err, ErrNoCheckpoint):
+		e.freshStart = true
+		return nil
+	case errors.Is(err, ErrDamaged):
+		e.freshStart = true
+		e.loadErr = err
+		e.log.Error("failed to load any checkpoint", "err", err)
+		return nil
+	}
+	if err != nil {
+		return fmt.Errorf("failed to load checkpoint: %w", err)
+	}
+	set, counting, err := cp.restoreState(e.cfg)
+	if err != nil {
+		return err
+	}
+	e.set = set
+	e.activate(counting)
+	e.restoreRecorder(cp)
+	e.cfg = e.cfg.WithLegacyDefaults(e.active.Legacy)
+	if e.cfg.Legacy {
+		e.log.Info("keeping the previous version's defaults for messenger channels; to use the new defaults, add them to the configuration file",
+			"new", config.MessengerDefaults())
+	}
+	e.settingsPending = e.cfg.ChangesFrom(e.active) != ""
+	e.position = cp.Position
+	e.lost = cp.Lost
+	e.gate = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
+	e.history.restore(cp.History)
+	e.checkpointer.restored(cp, readCounters(e.set), e.recorder.Finished())
+	e.log.Info("restored checkpoint", "stream", cp.Stream, "sequence", cp.Seq, "epoch", cp.Epoch)
+	return nil
+}
+
+// activate puts the given settings into effect for all subsequent messages.
+func (e *Engine) activate(c config.Config) {
+	e.active = c
+	e.fingerprint = c.Fingerprint()
+	e.decoderConfig.Store(&c.Events)
+}
+
+// applyBatch applies a batch of messages. It holds the lock throughout, so that the state and the
+// position change atomically.
+func (e *Engine) applyBatch(b *decodedBatch) {
+	start := time.Now()
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	for i := range b.Messages {
+		m := &b.Messages[i]
+		if m.Seq <= e.position.Seq {
+			e.metrics.redelivered.Inc()
+			continue
+		}
+		if e.settingsPending && e.behindWatermark() == 0 {
+			e.applyPendingSettings()
+		}
+		if decoderCfg := e.decoderConfig.Load(); b.config != decoderCfg { // the settings changed after the batch was decoded
+			b.decode(decoderCfg)
+		}
+		if m.Seq > e.digests.next { // the next state digest was due in a gap before this message, so compute it now
+			e.digests.compute(m.Seq-1, e.set, e.status.CaughtUp)
+		}
+		if lost := m.Seq - e.position.Seq - 1; lost > 0 && len(e.status.stream.Subjects) == 0 {
+			e.set.AddLost(lost)
+		}
+		e.noteDropped(min(m.Seq, e.status.firstSeq))
+		e.applyMessage(m, &b.results[i])
+		if m.Seq <= e.status.watermarkSeq {
+			e.status.LastScrapeTime = e.set.Clock()
+		}
+		if m.Seq == e.digests.next {
+			e.digests.compute(m.Seq, e.set, e.status.CaughtUp)
+		}
+	}
+	e.recordProgress(b.Batch)
+	e.warnIfBaselinesFull()
+	e.checkpointer.applied(e.position.Seq)
+	e.metrics.batchDuration.Observe(time.Since(start).Seconds())
+}
+
+func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
+	counted := false
+	if !m.Skip {
+		switch {
+		case result.reject != nil:
+			e.rejects.add(m, *result.reject, e.log)
+			e.rejectionRun.length++
+			e.mistakes.ObserveRejected(result.reject, result.misnamed, m.Time)
+		case result.event.IsTick():
+			e.traceSummaries.AddMessage(m.Header, m.Time)
+		default:
+			e.rejectionRun = rejectionRun{afterValid: true}
+			if e.partition != nil {
+				e.partition.check(m, &result.event)
+			}
+		}
+		if e.set.Clock() == 0 && e.status.stream.First > 1 {
+			e.recorder.StartsLate(m.Time)
+		}
+		counted = e.set.Apply(m.Time, &result.event, result.reject) == collectors.Counted
+		if counted {
+			e.mistakes.Observe(&result.event, result.misnamed, m.Time, &e.active.KPIs.Session)
+		}
+		if counted && mistakes.IsChatEvent(&result.event) {
+			e.traceSummaries.AddChatEvent(result.event.Bot)
+		}
+	}
+	if !counted && e.behindWatermark() > 0 && m.Seq > e.status.watermarkSeq {
+		// The stream has lost messages that a scrape included, and KPIs are withheld until as many
+		// new events have been counted. This message added nothing to the counters, so wait for one
+		// more message.
+		e.gate++
+	}
+	e.position.Applied = result.applied
+	e.position.Count = e.history.count + 1
+	e.history.add(e.position.Applied)
+}
+
+// Position returns the position of the last message applied.
+func (e *Engine) Position() stream.Position {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	return e.position
+}
+
+// SaveCheckpoint writes a checkpoint now, and returns a position that the checkpoint includes.
+func (e *Engine) SaveCheckpoint() (stream.Position, error) {
+	at := e.Position()
+	return at, e.checkpointer.save()
+}
+
+// Read gives a scrape access to the KPI state. It calls f between two batches and returns the
+// status at that moment. It does not call f while KPIs are withheld. No messages are applied while
+// f runs, so f must be fast. f must not keep a reference to the state.
+func (e *Engine) Read(f func(*collectors.Set)) Status {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	s := e.statusLocked()
+	if s.ServesKPIs() {
+		f(e.set)
+	}
+	return s
+}
+
+// snapshotCheckpoint returns a checkpoint of the current state and a snapshot of its counters. The
+// argument holds the counter values of the previous checkpoint. If any counter is now lower,
+// snapshotCheckpoint also returns an error.
+func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *counterSnapshot, error) {
+	e.mu.Lock()
+	defer e.mu.Unlock()
+	now := readCounters(e.set)
+	cp := &Checkpoint{
+		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.position.Seq + e.behindWatermark(), Lost: e.lost,
+		Sections: append(e.set.Sections(), e.recorder.Section()), History: e.history.list(), days: e.recorder.Finished(),
+	}
+	err := now.decreased(since)
+	return cp, now, err
+}

@@ -1,0 +1,76 @@
+package engine
+
+import (
+	"fmt"
+	"strings"
+	"testing"
+	"time"
+
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// If the user messages of a chat arrive both as traces and as events, the bot is logged once, and
+// it stays in the status while that continues.
+func TestDoubleCountedChatsAreReportedPerBot(t *testing.T) {
+	t.Parallel()
+	start := time.Unix(1_800_000_000, 0)
+	b := newBroker(nil)
+	r := run(t, testConfig(), b, &memoryStore{})
+	seq := uint64(0)
+	send := func(source, bot, chat string, after time.Duration) {
+		t.Helper()
+		seq++
+		e := event.Event{
+			Kind: event.MessageUser, ID: fmt.Sprint(seq), Source: source, Bot: bot, Channel: "web", Chat: chat, User: "u-" + chat,
+		}
+		b.publish(stream.Message{Seq: seq, Time: start.Add(after).UnixNano(), Data: e.AppendJSON(nil, "")})
+		r.waitLive(seq)
+	}
+	send("/bots/shop", "shop", "c-1", 0)
+	send("/opentelemetry/bank", "bank", "c-1", time.Second) // same chat ID, but a different bot
+	for i := range 3 {
+		send("/bots/shop", "shop", "c-2", 2*time.Second)
+		send("/opentelemetry/bank", "bank", fmt.Sprint(i), 2*time.Second)
+	}
+	require.Empty(t, r.Status().DoubleCounted)
+	require.NotContains(t, r.log.String(), "counted twice")
+
+	send("/opentelemetry/shop", "shop", "c-2", 3*time.Second)
+	require.Equal(t, []string{"shop"}, r.Status().DoubleCounted)
+	send("/opentelemetry/bank", "bank", "c-3", 3*time.Second)
+	send("/bots/bank", "bank", "c-3", 3*time.Second)
+	send("/bots/shop", "shop", "c-2", 30*time.Minute)
+	require.Equal(t, []string{"bank", "shop"}, r.Status().DoubleCounted)
+	send("/bots/shop", "shop", "c-4", 62*time.Minute)
+	require.Equal(t, []string{"shop"}, r.Status().DoubleCounted, "the warning for bank has expired")
+	require.Equal(t, 1, strings.Count(r.log.String(), "bot=shop"))
+	require.Equal(t, 1, strings.Count(r.log.String(), "bot=bank"))
+}
+
+func TestMistakesOfCountedAndRejectedEventsAreReported(t *testing.T) {
+	t.Parallel()
+	b := newBroker(nil)
+	for i, members := range []string{
+		`"data":{"bot":"shop","channel":"web","chat":"c-1","user":"u-1","lang":"en"}`,
+		`"data":{"bot":"shop","channel":"web","session_id":"c-1","user":"u-1"}`,
+		`"data":{"bot":"ignored","channel":"web","chat":"c-1","user":"guest","env":"test"}`,
+		`"time":"2026-03-02T09:03:00Z","data":{"bot":"bank","channel":"web","chat":"c-1","user":"u-1"}`,
+	} {
+		data := fmt.Appendf(nil, `{"specversion":"1.0","id":"%d","source":"/a","type":"bot.message.user",%s}`, i, members)
+		b.publish(stream.Message{Seq: uint64(i + 1), Time: time.Date(2026, 3, 2, 9, 0, 0, 0, time.UTC).UnixNano(), Data: data})
+	}
+	b.batch = 1 // so that the buffers are reused
+	r := run(t, testConfig(func(c *config.Config) { c.KPIs.Session.MaxFuture = time.Minute }), b, &memoryStore{})
+	r.waitLive(4)
+	require.Equal(t, []string{
+		"In events from bot shop, data.lang is unknown and ignored; did you mean language?",
+		"In rejected events, data.session_id is unknown and ignored; did you mean chat?",
+	}, r.EventMistakes())
+	require.Equal(t, []string{"Events from bot bank have timestamps about 3 minutes in the future, so they are counted at the time they " +
+		"were received. Check the bot's clock and time zone"}, r.Status().ClockWarnings)
+	require.Equal(t, map[string][]string{"shop": {"Event fields"}, "bank": {"Timestamps"}}, r.BotProblems())
+}
