@@ -4,7 +4,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 )
 
 // BotProblems returns, by bot name, short descriptions of the current warnings about the bot's

@@ -5,7 +5,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
-	"github.com/bot-exporter/bot-exporter/exporter/sharedid"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
 )
 
 // checkFields looks for IDs that are not IDs, and for well-known wrong field names.

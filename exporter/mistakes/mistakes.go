@@ -11,7 +11,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
-	"github.com/bot-exporter/bot-exporter/exporter/sharedid"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
 )
 
 // Detector examines events and keeps the warnings about them. It is not safe for concurrent use.

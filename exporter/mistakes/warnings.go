@@ -7,7 +7,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
-	"github.com/bot-exporter/bot-exporter/exporter/sharedid"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
 )
 
 const (

@@ -9,7 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/self"
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 )
 
 // postSpan sends one span of the service shop. The argument "attributes" is a list of OTLP attributes in JSON.

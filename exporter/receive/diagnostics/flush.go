@@ -7,7 +7,7 @@ import (
 	"slices"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 )
 
 const (

@@ -8,8 +8,8 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // observeSampling tests whether a span was sampled. It guesses from the trace ID only if no sampler has recorded its probability.

@@ -8,10 +8,10 @@ import (
 	"sync"
 	"time"
 
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 const (

@@ -15,8 +15,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/explain"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/spool"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // checkJSON collects the JSON output of the check command. The lists that grow with the input are spooled, so memory stays bounded.

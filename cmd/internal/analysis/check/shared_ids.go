@@ -5,7 +5,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
-	"github.com/bot-exporter/bot-exporter/exporter/sharedid"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/sharedid"
 )
 
 // sharedIDHints reports IDs that unrelated users, chats or messages share, as the status page does.

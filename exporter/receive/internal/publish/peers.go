@@ -12,7 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/bounded"
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 )
 
 const (

@@ -6,7 +6,7 @@ import (
 	"github.com/nats-io/nats.go"
 	api "github.com/nats-io/nats.go/jetstream"
 
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 )
 
 // PublishSummary stores the summary of a service's traces in the event stream. It needs no deduplication, because each summary replaces

@@ -13,9 +13,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
-	"github.com/bot-exporter/bot-exporter/exporter/tracesummary"
 )
 
 // Broker is a connection to a NATS server that has the event stream BOT_EVENTS.
