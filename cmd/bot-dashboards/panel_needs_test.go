@@ -11,7 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/emptypanels"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -23,7 +23,7 @@ import (
 
 //go:generate go test -count=1 -run ^TestEmptyPanelListIsUpToDate$ -generate .
 
-const needsFile = "../internal/analysis/emptypanels/needs.json"
+const needsFile = "../internal/check/emptypanels/needs.json"
 
 // This test generates needs.json, which lists the panels that depend on each event kind and
 // optional field. It removes each kind and field in turn from a day of simulated traffic, and

@@ -24,8 +24,8 @@ import (
 	"github.com/prometheus/common/version"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/check"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/buildinfo"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/check"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/daemon"
 )

@@ -7,8 +7,8 @@ import (
 
 	"github.com/alecthomas/kingpin/v2"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/inputfile"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"

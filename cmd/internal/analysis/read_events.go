@@ -8,9 +8,9 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/inputfile"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"

@@ -12,9 +12,9 @@ import (
 	"github.com/alecthomas/kingpin/v2"
 	"github.com/prometheus/common/expfmt"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/inputfile"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"

@@ -4,9 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/httpclient"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"

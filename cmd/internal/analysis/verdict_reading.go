@@ -5,9 +5,9 @@ import (
 	"errors"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/lookback"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/verdict"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/session"

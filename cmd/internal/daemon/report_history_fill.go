@@ -7,7 +7,7 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/history"

@@ -8,7 +8,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
-	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/count"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"

@@ -1,0 +1,328 @@
+// Package check implements the check command, which validates events, a chat log or saved traces.
+package check
+
+import (
+	"context"
+	"errors"
+	"io"
+	"log/slog"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/alecthomas/kingpin/v2"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/check/emptypanels"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/check/explain"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/collectors/event/lint"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes"
+	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
+	"github.com/bot-exporter/bot-exporter/exporter/report"
+	"github.com/bot-exporter/bot-exporter/exporter/stream"
+)
+
+// Command registers the check command.
+func Command(app *kingpin.Application) (string, cli.Command) {
+	cmd := app.Command("check", "Validate events, a chat log or saved traces.\n\n"+
+		"This command checks events against the event schema. It reads them from a file, or from the stream if you set --nats. It "+
+		"prints the reason for each rejected event, and hints about accepted events that probably contain a mistake. If the file "+
+		"contains OTLP traces, the command shows how each span is converted to events.\n\n"+
+		"If the file is a chat log (a table of messages), the command shows which column is used for what, and how many rows are "+
+		"skipped and why.\n\n"+
+		"With --from, --to, --bot or --channel, only the matching events are reported. An event is always reported if it is too "+
+		"broken to tell whether it matches.\n\n"+
+		"For each service that sends traces, the command also shows the chats, users, messages, LLM calls and handovers that were "+
+		"found, and warns about mistakes in the instrumentation. These warnings never make the command fail.\n\n"+
+		"On a terminal, a repeated problem is printed only three times. To see every occurrence, redirect the output to a file or "+
+		"a pipe.\n\n"+
+		"Exits with 1 if any event is rejected or a chat log cannot be interpreted, and with 2 if the file cannot be read.")
+	settings := cli.AddSettingFlags(cmd)
+	broker := cli.AddNATSFlags(cmd)
+	flags := cli.AddAnalysisFlags(cmd, cli.AnalysisCommand{
+		File: cli.InputFileHelp + " The file may contain OTLP traces instead. Specify only one file.",
+		From: "Report only events at or after this time. " + report.TimeHelp,
+		To:   "Report only events up to this time, in the same format as --from.",
+		Format: "Output format: text or json. By default, the format is json if the name of the --output file ends in .json, and text " +
+			"otherwise.",
+		Formats: []string{"text", "json"},
+	})
+	live := cmd.Flag("nats", "Read events from the stream instead of a file. Also list the dashboard panels that would stay empty "+
+		"because event types or fields are missing.").
+		Bool()
+	last := cmd.Flag("last", "Number of messages to read from the end of the stream, not counting ticks. Applies only with --nats.").
+		Default("1000").Uint64()
+	follow := cmd.Flag("follow", "How long to keep reading new messages, such as 5m. Requires --nats.").Default("0s").Duration()
+	strict := cmd.Flag("strict", "Also exit with 1 on hints about misspelled or misplaced fields, repeated event IDs, IDs such as null "+
+		"or {{id}}, and implausible durations, token counts, errors or environments. Other hints never make the command fail.").Bool()
+	explainEach := cmd.Flag("explain",
+		"Show the effect of each event, such as opening a chat or replying to the user. Also list likely mistakes and the dashboard "+
+			"panels that would stay empty.").Bool()
+	traceSettings := addTraceFlags(cmd)
+	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
+		cfg, err := settings.Config(std.Warn)
+		source, natsErr := broker.SourceOptions()
+		file, fileErr := inputfile.New(flags, cfg, std, slog.New(slog.DiscardHandler))
+		explainer, traceErr := traceSettings(std.Warn)
+		err = errors.Join(err, natsErr, fileErr, traceErr)
+		switch {
+		case err != nil:
+			return 2, err
+		case *live == (file != nil):
+			return 2, errors.New("expected exactly one input: a file, - for standard input, or --nats")
+		case *follow != 0 && !*live:
+			return 2, errors.New("--follow requires --nats")
+		}
+		c := &checker{Linter: lint.New(cfg.Events), traces: explainer, patternCounts: map[string]int{}, strict: *strict,
+			kpis: cfg.KPIs, filter: eventFilter{bot: flags.Bot, channel: flags.Channel}}
+		var spanErr error
+		c.filter.span, spanErr = analysis.SelectedTimeRange(flags, cfg.KPIs.Session.Location)
+		_, err = inputfile.ChatLogOptions(flags, "", cfg.KPIs.Session.Location) // Invalid flags are an error with --nats, too.
+		if err = errors.Join(err, spanErr); err != nil {
+			return 2, err
+		}
+		c.traces.Config = cfg.Events
+		c.sharedIDs.includeTest = cfg.KPIs.IncludeTest
+		c.explainEach = *explainEach
+		if *explainEach || *live {
+			c.explainer = explain.New(cfg.KPIs)
+			c.seen = emptypanels.New()
+		}
+		err = cli.WithOutput(flags.Output, std.Out, func(w io.Writer) error {
+			return c.run(w, flags.Format(std.Warn), func() error {
+				if *live {
+					return c.checkStream(ctx, broker.ConnectionConfig("bot-exporter-check", nil), source, *last, *follow)
+				}
+				return c.checkFile(ctx, file, std.Err)
+			})
+		})
+		if err != nil {
+			return 1, err
+		}
+		c.printTotals(std.Err)
+		if c.failed() {
+			return 1, c.plainTextErr
+		}
+		return 0, nil
+	}
+}
+
+// checker validates messages, prints the findings and keeps the totals for the check command.
+type checker struct {
+	*lint.Linter
+	out                     io.Writer
+	json                    *checkJSON // collects the output instead of out; nil unless the format is JSON
+	events, rejected, hints int
+	strict                  bool                 // hints with lint.Finding.Strict make the command fail
+	firstStrictHint         string               // with its position; empty if there is none
+	rejectedByReason        map[event.Reason]int // does not include rejected spans
+	hasAdvisoryHint         bool
+	filter                  eventFilter
+	kpis                    collectors.Config
+	writeErr                error            // the first failure to write to out
+	table                   *chatlog.Summary // nil unless the input is a table of messages
+	plainTextErr            error            // explains a file that looks like plain text; nil once an event is valid
+
+	abbreviate bool // whether to print only the first few repetitions of each mistake; true on a terminal
+
+	// patternCounts counts how often each mistake was found. The key is the text of the finding
+	// without its quoted values, NATS subjects and numbers, so that repetitions of a mistake share
+	// a key.
+	patternCounts map[string]int
+	truncated     []string // keys of patternCounts for which some findings were not printed
+
+	explainer   *explain.Explainer // detects mistakes that span several events; nil without --explain or --nats
+	explainEach bool               // print the effect of each event (--explain)
+	clock       eventfile.Clock
+	sharedIDs   sharedIDHints
+	seen        *emptypanels.Tracker // event types and fields seen so far; nil without --explain or --nats
+
+	traces       traces.Explainer      // settings for a file of traces
+	services     []tracesummary.Report // what was found in the traces of each service
+	tracedEvents bool                  // the stream has events that a receiver derived from traces
+	directEvents bool                  // the input has valid events that were not derived from traces
+}
+
+// run calls check, and writes its findings and the summary to w. JSON output is a complete document even if the check fails.
+func (c *checker) run(w io.Writer, format string, check func() error) error {
+	if format == "json" {
+		c.out = io.Discard
+		c.json = &checkJSON{}
+		err := check()
+		return errors.Join(err, c.json.write(w, c.summaryJSON(err)))
+	}
+	c.out = w
+	c.abbreviate = cli.IsTerminal(w)
+	if err := check(); err != nil {
+		return err
+	}
+	c.printSummary()
+	return c.writeErr
+}
+
+// failed reports whether the findings make the command exit with 1.
+func (c *checker) failed() bool { return c.rejected > 0 || c.failedOnHint() }
+
+func (c *checker) failedOnHint() bool { return c.strict && c.firstStrictHint != "" }
+
+// countRejection adds a rejected message to the totals. A receiver's report stands for several events.
+func (c *checker) countRejection(rejection lint.Finding) {
+	n := max(1, int(rejection.Refused))
+	c.rejected += n
+	c.events += n - 1
+	if c.rejectedByReason == nil {
+		c.rejectedByReason = map[event.Reason]int{}
+	}
+	c.rejectedByReason[rejection.Reason] += n
+}
+
+// countHint adds a hint to the totals.
+func (c *checker) countHint(where position, hint lint.Finding) {
+	c.hints++
+	if !hint.Strict {
+		c.hasAdvisoryHint = true
+	} else if c.firstStrictHint == "" {
+		c.firstStrictHint = where.String() + ": " + hint.String()
+	}
+}
+
+// checkEvents checks the events of a file in the order in which they appear.
+func (c *checker) checkEvents(in io.Reader) error {
+	var line, onLine int
+	numbersEvents := c.explainEach || c.json != nil
+	return eventfile.Read(in, func(m eventfile.Message) error {
+		if m.Line != line {
+			line = m.Line
+			onLine = 0
+		}
+		where := position{Line: m.Line}
+		onLine++
+		if onLine > 1 && numbersEvents { // A JSON array can have all its events on one line.
+			where.OnLine = onLine
+		}
+		c.checkMessage(where, m)
+		return nil
+	})
+}
+
+func (c *checker) checkStream(ctx context.Context, connection jetstream.Config, source jetstream.Options,
+	last uint64, follow time.Duration) error {
+	source.Failed = &jetstream.LastError{}
+	connection.Observer.Failed = source.Failed.Set
+	nc, err := jetstream.Connect(ctx, connection)
+	if err != nil {
+		return err
+	}
+	defer nc.Close()
+	var summaries tracesummary.Board
+	defer func() { c.services = summaries.Reports(time.Now()) }()
+	handle := func(m stream.Message) {
+		where := position{Sequence: m.Seq}
+		if !c.explainEach || c.json != nil {
+			where.Subject = m.Subject
+		}
+		e, valid := c.checkMessage(where, eventfile.Message{Stored: m.Time, Header: m.Header, Payload: m.Data})
+		switch {
+		case !valid:
+		case e.IsTick():
+			summaries.AddMessage(m.Header, m.Time)
+		case mistakes.IsChatEvent(&e):
+			summaries.AddChatEvent(e.Bot)
+		case strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix):
+			c.tracedEvents = c.tracedEvents || time.Since(time.Unix(0, m.Time)) < tracesummary.Retention
+		}
+	}
+	return jetstream.ReadLast(ctx, nc, source, last, follow, handle)
+}
+
+// checkMessage prints the findings about a message, and returns its event.
+func (c *checker) checkMessage(where position, m eventfile.Message) (e event.Event, valid bool) {
+	e, findings := c.Message(where.String(), m.Header, m.Payload)
+	valid = !slices.ContainsFunc(findings, func(f lint.Finding) bool { return f.Reason != 0 })
+	if valid {
+		c.plainTextErr = nil
+	}
+	if valid && !c.filter.matches(&e, m.Stored) {
+		return e, valid
+	}
+	if !valid && !c.filter.mayMatch(m) {
+		return e, valid
+	}
+	if len(findings) > 0 || !e.IsTick() {
+		c.events++
+	}
+	var reject *event.Reject
+	for _, f := range findings {
+		if f.Reason != 0 {
+			reject = &event.Reject{Reason: f.Reason, Field: f.Field, ReceiverRejected: f.Refused}
+			c.countRejection(f)
+		} else {
+			c.countHint(where, f)
+		}
+	}
+	if c.seen != nil && reject == nil {
+		c.seen.Add(&e)
+		c.seen.AddExplicitDefaults(&e, m.Payload)
+		if !e.IsTick() && !strings.HasPrefix(e.Source, mistakes.TraceSourcePrefix) {
+			c.directEvents = true
+		}
+	}
+	stored := c.clock.Stored(m, &e, reject)
+	if reject == nil {
+		for _, hint := range c.sharedIDs.check(&e, stored) {
+			c.countHint(where, hint)
+			findings = append(findings, hint)
+		}
+	}
+	c.report(where, stored, &e, reject, findings)
+	return e, valid
+}
+
+// report prints the findings about an event and, with --explain, its effect.
+func (c *checker) report(where position, stored int64, e *event.Event, reject *event.Reject, findings []lint.Finding) {
+	if c.explainer != nil {
+		lines := c.explainer.Explain(stored, e, reject)
+		if c.explainEach {
+			findings = c.printExplanation(where, lines, findings)
+		}
+	}
+	for _, f := range findings {
+		c.printFinding(where, f)
+	}
+}
+
+// variableParts matches the parts of a finding that differ between repetitions of one mistake:
+// quoted values, subjects and numbers.
+var variableParts = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|\bon \S+|\d[^\s:,;]*`)
+
+// printFinding prints a lint finding. On a terminal, it prints only the first maxListed repetitions
+// of each mistake and counts the rest, because a bot tends to repeat a mistake in every message.
+func (c *checker) printFinding(where position, f lint.Finding) {
+	switch {
+	case c.json != nil:
+		c.json.addFinding(where, f)
+		return
+	case where == position{}:
+		c.printLine("%s", f)
+		return
+	case !c.abbreviate:
+		c.printLine("%s: %s", where, f)
+		return
+	}
+	pattern := variableParts.ReplaceAllString(f.String(), "…")
+	c.patternCounts[pattern]++
+	if c.patternCounts[pattern] <= maxListed {
+		c.printLine("%s: %s", where, f)
+	} else if c.patternCounts[pattern] == maxListed+1 {
+		c.truncated = append(c.truncated, pattern)
+	}
+}

@@ -1,0 +1,45 @@
+package check
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/inputfile"
+)
+
+// checkFile checks a file of traces, a chat log or a file of events. It shows the progress if standard error is a terminal.
+func (c *checker) checkFile(ctx context.Context, file *inputfile.File, stderr io.Writer) error {
+	defer file.Close()
+	if file.IsRegular() && cli.IsTerminal(stderr) {
+		if out := c.out; cli.IsTerminal(out) {
+			c.out = lineEraser{out}
+			defer func() { c.out = out }()
+		}
+		defer file.ShowProgress("checking")()
+	}
+	file.Quiet = true // The summary of a chat log is part of this command's output.
+	if err := file.Open(ctx); err != nil {
+		return err
+	}
+	switch file.Kind {
+	case inputfile.Traces:
+		return c.checkTraces(file.Content())
+	case inputfile.ChatLog:
+		return c.checkTable(file.Log)
+	default:
+		c.plainTextErr = file.PlainTextError()
+		return c.checkEvents(file.Content())
+	}
+}
+
+// lineEraser removes the progress bar from a terminal before each line of output.
+type lineEraser struct{ terminal io.Writer }
+
+func (e lineEraser) Write(line []byte) (int, error) {
+	if _, err := fmt.Fprintf(e.terminal, "\r\x1b[K%s", line); err != nil {
+		return 0, err
+	}
+	return len(line), nil
+}

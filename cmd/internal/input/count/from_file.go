@@ -1,0 +1,114 @@
+// Package count applies historical events from a file or a stream to a collectors.Set, for the
+// offline analysis commands. It keeps no checkpoint, but it must produce the same KPIs as the
+// exporter does for the same messages.
+package count
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/eventfile"
+	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+)
+
+// Result summarizes the messages that File read.
+type Result struct {
+	Messages uint64
+	Rejected map[event.Reason]uint64
+	Warnings []string // problems with the file's timestamps, one sentence each
+	// TempFileErr is the reason why a large file had to be sorted in memory, or nil. It does not affect the counts.
+	TempFileErr error
+}
+
+// Valid returns the number of messages that were not rejected.
+func (r Result) Valid() uint64 {
+	valid := r.Messages
+	for _, n := range r.Rejected {
+		valid -= n
+	}
+	return valid
+}
+
+// Applier receives messages. It is usually a *collectors.Set.
+type Applier interface {
+	Apply(stored int64, e *event.Event, reject *event.Reject) collectors.Disposition
+}
+
+// Order is the order in which File applies messages.
+type Order uint8
+
+const (
+	// FileOrder treats the file as a stream, whose messages are counted as they arrive.
+	FileOrder Order = iota
+	// TimeOrder sorts the messages by time, unless the file records when they were stored. Such a
+	// file is a copy of a stream, and its first valid event is enough to recognize it.
+	TimeOrder
+)
+
+// File applies the messages in a file to set as if they came from a stream. It accepts every format
+// that package eventfile reads, and eventfile.Clock assigns the stored times.
+func File(ctx context.Context, cfg config.Config, set Applier, in io.Reader, order Order) (Result, error) {
+	result := Result{Rejected: map[event.Reason]uint64{}}
+	var applied sequence
+	apply := func(stored int64, e *event.Event, reject *event.Reject) {
+		result.Messages++
+		if reject != nil {
+			result.Rejected[reject.Reason]++
+		} else {
+			applied.observe(stored, e)
+		}
+		set.Apply(stored, e, reject)
+	}
+	var clock eventfile.Clock
+	var err error
+	if order == FileOrder {
+		err = eventfile.Decode(in, event.NewDecoder(cfg.Events), &clock, func(m *eventfile.Decoded) error {
+			apply(m.Stored, &m.Event, m.Reject)
+			return nil
+		})
+	} else {
+		sorter := eventSorter{cfg: cfg.Events}
+		order, err = applySorted(ctx, &sorter, in, &clock, apply)
+		result.TempFileErr = sorter.tempFileErr
+	}
+	if err != nil {
+		return result, fmt.Errorf("read events: %w", err)
+	}
+	result.Warnings = clock.MissingTimeWarnings()
+	if order == FileOrder {
+		result.Warnings = clock.Warnings()
+	}
+	result.Warnings = append(result.Warnings, applied.warnings()...)
+	return result, nil
+}
+
+// applySorted implements TimeOrder, and returns the order that it has used.
+func applySorted(ctx context.Context, s *eventSorter, in io.Reader, clock *eventfile.Clock, apply applyFunc) (order Order, err error) {
+	defer cli.JoinError(&err, s.sorter.Close)
+	order = TimeOrder
+	seenValid := false
+	err = eventfile.Decode(in, event.NewDecoder(s.cfg), clock, func(m *eventfile.Decoded) error {
+		if !seenValid && m.Reject == nil {
+			seenValid = true
+			if m.HasStoredTime {
+				order = FileOrder
+				if err := s.each(ctx, apply); err != nil { // the rejected messages at the start of the file
+					return err
+				}
+			}
+		}
+		if order == TimeOrder {
+			return s.add(m.Stored, &m.Event, m.Reject)
+		}
+		apply(m.Stored, &m.Event, m.Reject)
+		return nil
+	})
+	if err == nil && order == TimeOrder {
+		err = s.each(ctx, apply)
+	}
+	return order, err
+}

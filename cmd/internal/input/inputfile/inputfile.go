@@ -1,0 +1,256 @@
+// Package inputfile opens the file that an analysis command reads. The file holds events, a chat log
+// or traces, and the package tells them apart by their content.
+package inputfile
+
+import (
+	"bufio"
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"log/slog"
+	"os"
+	"path/filepath"
+	"strings"
+	"sync/atomic"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/times"
+	"github.com/bot-exporter/bot-exporter/cmd/internal/input/count"
+	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/config"
+)
+
+// File is an input file, which is opened when it is first needed.
+type File struct {
+	Name  string       // "-" for standard input
+	Log   *chatlog.Log // the content of a chat log; nil for any other file, and before Open
+	Kind  Kind         // set by Open
+	Quiet bool         // keeps Open from printing anything
+
+	cfg     config.Config
+	options chatlog.Options
+	std     cli.Stdio
+	logger  *slog.Logger // receives the progress if standard error is not a terminal
+
+	commandForPipe string // see cli.AnalysisFlags.CommandForPipe
+
+	input       io.Closer
+	unread      *bufio.Reader // the events or traces; nil once Apply has read them
+	text        textKind
+	binary      bool // the file has traces that are not text
+	done, total atomic.Uint64
+
+	warnedOfTempFile bool
+}
+
+// New returns the file that the flags select, or nil if they select none.
+func New(flags *cli.AnalysisFlags, cfg config.Config, std cli.Stdio, logger *slog.Logger) (*File, error) {
+	name, err := flags.File()
+	if err != nil {
+		return nil, explainArguments(err, flags)
+	}
+	if name == "" {
+		return nil, nil
+	}
+	options, err := ChatLogOptions(flags, name, cfg.KPIs.Session.Location)
+	options.Session = &cfg.KPIs.Session
+	return &File{Name: name, cfg: cfg, options: options, std: std, logger: logger, commandForPipe: flags.CommandForPipe()}, err
+}
+
+// ChatLogOptions returns the settings for reading the named file as a chat log.
+func ChatLogOptions(flags *cli.AnalysisFlags, file string, zone *time.Location) (chatlog.Options, error) {
+	o := chatlog.Options{Zone: zone, Bot: cmp.Or(flags.Bot, botName(file)), Channel: flags.Channel}
+	var errs []error
+	for _, v := range flags.Columns {
+		if err := o.SetColumn(v); err != nil {
+			errs = append(errs, fmt.Errorf("invalid --column: %w", err))
+		}
+	}
+	for _, v := range flags.Roles {
+		if err := o.SetRole(v); err != nil {
+			errs = append(errs, fmt.Errorf("invalid --role: %w", err))
+		}
+	}
+	if flags.DateOrder != "" {
+		var err error
+		o.DateOrder, err = times.ParseOrder(flags.DateOrder)
+		if err != nil {
+			errs = append(errs, fmt.Errorf("invalid --date-order: %w", err))
+		}
+	}
+	return o, errors.Join(errs...)
+}
+
+// botName derives the name of a bot from the name of its chat log, such as "shop" from
+// "exports/shop.csv.gz".
+func botName(file string) string {
+	name := strings.TrimSuffix(strings.TrimSuffix(filepath.Base(file), ".gz"), ".zst")
+	name = strings.TrimSuffix(name, filepath.Ext(name))
+	if name == "" || name == "-" || strings.HasPrefix(file, "/dev/") {
+		return "bot"
+	}
+	return name
+}
+
+// DisplayName returns the name of a file for use in messages.
+func DisplayName(file string) string {
+	if file == "-" {
+		return "standard input"
+	}
+	return file
+}
+
+// Open opens and classifies the file, unless it is open already. If it is a chat log, Open reads all of it and prints on standard
+// error how it was read.
+func (f *File) Open(ctx context.Context) error {
+	if f.input != nil {
+		return nil
+	}
+	if err := f.openContent(ctx); err != nil {
+		return err
+	}
+	if err := f.classify(ctx); err != nil {
+		return f.explainContainer(err)
+	}
+	if f.Log == nil || f.Quiet {
+		return nil
+	}
+	for _, line := range f.Log.Summary.Lines() {
+		fmt.Fprintln(f.std.Err, line)
+	}
+	for _, text := range f.Log.Summary.Warnings {
+		f.std.Warn(text)
+	}
+	return nil
+}
+
+func (f *File) readChatLog(ctx context.Context, in io.Reader) error {
+	if !f.Quiet {
+		defer f.ShowProgress("reading the chat log")()
+	}
+	log, err := chatlog.Read(ctx, in, f.options)
+	if err != nil {
+		return f.text.chatLogError(f.Name, err)
+	}
+	f.Kind = ChatLog
+	f.Log = log
+	return nil
+}
+
+// Content returns the events or traces of an open file, for a caller that reads them instead of calling Apply.
+func (f *File) Content() io.Reader { return f.unread }
+
+func (f *File) openContent(ctx context.Context) error {
+	f.done.Store(0)
+	if info, err := os.Stat(f.Name); err == nil && info.Mode().IsRegular() {
+		f.total.Store(uint64(info.Size()))
+	}
+	input, err := cli.OpenInput(ctx, f.Name, f.std.In, func(raw io.Reader) (io.Reader, error) {
+		return decode(countingReader{raw, &f.done})
+	})
+	if err != nil {
+		return err
+	}
+	f.input = input
+	f.unread = bufio.NewReaderSize(input, detectionBytes)
+	return nil
+}
+
+type countingReader struct {
+	io.Reader
+	count *atomic.Uint64
+}
+
+func (r countingReader) Read(p []byte) (int, error) {
+	n, err := r.Reader.Read(p)
+	r.count.Add(uint64(n))
+	return n, err
+}
+
+// ShowProgress reports how much of the file has been processed, until stop is called.
+func (f *File) ShowProgress(task string) (stop func()) {
+	return cli.ShowProgress(f.std.Err, f.logger, task, func() (done, total uint64) {
+		done = f.done.Load()
+		total = f.total.Load()
+		if done >= total {
+			return 0, 0 // the file has been read, and the time that sorting takes is unknown
+		}
+		return done, total
+	})
+}
+
+// Repeatable reports, after Open, whether Apply can be called more than once. That is true of chat logs and of
+// regular files, but not of events from a pipe.
+func (f *File) Repeatable() bool { return f.Log != nil || f.IsRegular() }
+
+// IsRegular reports whether the file is a regular file, rather than standard input or a pipe.
+func (f *File) IsRegular() bool { return isRegular(f.Name) }
+
+func isRegular(name string) bool {
+	info, err := os.Stat(name)
+	return name != "-" && err == nil && info.Mode().IsRegular()
+}
+
+// Apply applies the events of the file to set. A chat log is always in time order. The argument
+// order applies to an event file. Apply fails for a file of traces, unless valid events follow them.
+func (f *File) Apply(ctx context.Context, set count.Applier, order count.Order) (count.Result, error) {
+	if err := f.Open(ctx); err != nil {
+		return count.Result{}, err
+	}
+	if f.binary {
+		return count.Result{}, cli.UnreadableError{Err: f.tracesError()}
+	}
+	defer f.ShowProgress("processing events")()
+	if f.Log != nil {
+		return f.applyLog(ctx, set)
+	}
+	if f.unread == nil {
+		if err := errors.Join(f.input.Close(), f.openContent(ctx)); err != nil {
+			return count.Result{}, err
+		}
+	}
+	text := f.unread
+	f.unread = nil
+	result, err := count.File(ctx, f.cfg, set, text, order)
+	if f.Kind == Traces && result.Valid() == 0 {
+		return result, f.tracesError()
+	}
+	if result.TempFileErr != nil && !f.warnedOfTempFile {
+		f.warnedOfTempFile = true
+		f.logger.Warn("failed to use a temporary file; sorted the events in memory instead", "err", result.TempFileErr)
+	}
+	return result, err
+}
+
+// progressInterval is the number of events after which applyLog updates the progress and checks for cancellation.
+const progressInterval = 4096
+
+func (f *File) applyLog(ctx context.Context, set count.Applier) (result count.Result, err error) {
+	f.done.Store(0)
+	f.total.Store(uint64(f.Log.Len()))
+	err = f.Log.Each(func(_ int, e *event.Event) error {
+		set.Apply(e.Time, e, nil)
+		result.Messages++
+		if result.Messages%progressInterval != 0 {
+			return nil
+		}
+		f.done.Store(result.Messages)
+		return context.Cause(ctx)
+	})
+	return result, err
+}
+
+// Close releases the file and any temporary files. It returns no error, because nothing was written
+// that is still needed.
+func (f *File) Close() {
+	if f.input != nil {
+		_ = f.input.Close()
+	}
+	if f.Log != nil {
+		_ = f.Log.Close()
+	}
+}
