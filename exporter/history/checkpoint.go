@@ -17,7 +17,7 @@ const sectionVersion = 1
 
 // Section takes a snapshot of the Recorder for a checkpoint of its Set.
 func (r *Recorder) Section() codec.Section {
-	s := saved{files: r.Unstored(0), hasOpenDay: r.day != nil, interrupted: r.interrupted, missedUntil: r.missedUntil, lack: r.lack}
+	s := saved{files: r.Unstored(0), hasOpenDay: r.day != nil, interrupted: r.interrupted, missedUntil: r.missedUntil, lateStart: r.lateStart}
 	return codec.Section{Name: SectionName, Version: sectionVersion, Write: s.write}
 }
 
@@ -27,15 +27,15 @@ type saved struct {
 	hasOpenDay  bool
 	interrupted bool
 	missedUntil int64
-	lack        lack
+	lateStart   lateStart
 }
 
 func (s *saved) write(w *codec.Writer) {
 	w.Bool(s.hasOpenDay)
 	w.Bool(s.interrupted)
 	w.Int(s.missedUntil)
-	w.Int(s.lack.knownSince)
-	w.Int(s.lack.until)
+	w.Int(s.lateStart.knownSince)
+	w.Int(s.lateStart.until)
 	w.Uint(uint64(len(s.files)))
 	for _, f := range s.files {
 		data, _ := f.Read() // the files of a Recorder are in memory
@@ -49,7 +49,7 @@ func readSection(section collectors.RawSection) (*saved, error) {
 		return nil, fmt.Errorf("section %s has version %d, which this version of bot-exporter cannot read", SectionName, section.Version)
 	}
 	r := codec.NewReader(section.Data)
-	s := &saved{hasOpenDay: r.Bool(), interrupted: r.Bool(), missedUntil: r.Int(), lack: lack{r.Int(), r.Int()}}
+	s := &saved{hasOpenDay: r.Bool(), interrupted: r.Bool(), missedUntil: r.Int(), lateStart: lateStart{r.Int(), r.Int()}}
 	for range r.Len(2) {
 		label, ok := ParseName(r.String())
 		if !ok {
@@ -81,7 +81,7 @@ func Restore(section collectors.RawSection, set *collectors.Set, zone *time.Loca
 	if err != nil {
 		return nil, err
 	}
-	r := &Recorder{zone: zone, finished: s.files, interrupted: s.interrupted, missedUntil: s.missedUntil, lack: s.lack}
+	r := &Recorder{zone: zone, finished: s.files, interrupted: s.interrupted, missedUntil: s.missedUntil, lateStart: s.lateStart}
 	if s.hasOpenDay {
 		last := len(s.files) - 1
 		if r.day, err = new(Decoder).Decode(s.files[last], true); err != nil {

@@ -18,7 +18,7 @@ func TestCheckpointKeepsWhatTheHistoryLacks(t *testing.T) {
 	c.StartsLate(5)
 	c.send(start.AddDate(0, 0, 1))
 	c.restart(t)
-	assert.Equal(t, lack{5, 5 + int64(7*24*time.Hour)}, c.lack)
+	assert.Equal(t, lateStart{5, 5 + int64(7*24*time.Hour)}, c.lateStart)
 	files, missedUntil, err := FilesIn(raw(c.Section()))
 	require.NoError(t, err)
 	assert.Equal(t, []Range{{afterHours(0), afterHours(15)}, {afterHours(15), afterHours(24)}}, rangesOf(files))

@@ -12,7 +12,7 @@ type Fill struct {
 // becomes the KnownSince of each Day.
 func NewFill(set *collectors.Set, cfg collectors.Config, until, knownSince int64) *Fill {
 	f := &Fill{recorder: NewRecorder(set, cfg.Session.Location)}
-	f.recorder.lack = lack{knownSince, until}
+	f.recorder.lateStart = lateStart{knownSince, until}
 	set.OnClock(func(next int64) {
 		if next > until {
 			f.finish(until)

@@ -27,11 +27,11 @@ type Recorder struct {
 	finished    []File // the days that are not on disk yet, oldest first
 	interrupted bool   // messages were lost after the last applied message
 	missedUntil int64  // see MissedUntil
-	lack        lack
+	lateStart   lateStart
 }
 
-// lack says that the Set does not know the events before a time, and up to when that is worth noting in the days.
-type lack struct{ knownSince, until int64 }
+// lateStart describes a Set that lacks the events before knownSince. The days that start before until record this.
+type lateStart struct{ knownSince, until int64 }
 
 // MinVisitHistory is how far back a Set must know the earlier visits to tell new users from returning users. An
 // exact answer takes the whole user retention, which few streams keep.
@@ -93,7 +93,9 @@ func (r *Recorder) UsersForgotten() {
 }
 
 // StartsLate notes that the first message of an empty Set is not the first message that the stream ever had.
-func (r *Recorder) StartsLate(first int64) { r.lack = lack{first, addUpTo(first, MinVisitHistory)} }
+func (r *Recorder) StartsLate(first int64) {
+	r.lateStart = lateStart{first, addUpTo(first, MinVisitHistory)}
+}
 
 // MissedUntil returns the stream time up to which the Set counted messages without a Recorder, as it does in an
 // earlier release. It returns 0 if there is no such time, or after Filled.
@@ -159,8 +161,8 @@ func (r *Recorder) startDay(from, first int64) {
 	} else if r.set.Clock() == 0 {
 		r.day.UsersSince = first
 	}
-	if from < r.lack.until {
-		r.day.KnownSince = r.lack.knownSince
+	if from < r.lateStart.until {
+		r.day.KnownSince = r.lateStart.knownSince
 	}
 	r.day.From = from
 	r.day.Date = session.DateOf(time.Unix(0, first-1).In(r.zone))
