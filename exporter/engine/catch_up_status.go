@@ -146,7 +146,7 @@ func (e *Engine) statusLocked() Status {
 	s.Clock = time.Unix(0, e.set.Clock())
 	s.FirstMessageTime = e.firstMessageTime()
 	s.Samples = e.set.Samples()
-	s.LastEvent = e.history.lastEvent.Time
+	s.LastEvent = e.applied.lastEvent.Time
 	s.DoubleCounted = e.mistakes.Bots(mistakes.CountedTwice, e.set.Clock())
 	s.ClockWarnings = e.mistakes.Warnings(mistakes.Timestamps, e.set.Clock())
 	s.Last = max(s.Last, s.Position.Seq)
@@ -182,8 +182,8 @@ func (e *Engine) streamOpened(info stream.Info) {
 	}
 	watermark := e.watermarkIn(e.position)
 	s.watermarkSeq = watermark.Seq
-	e.gate = max(e.gate, watermark.Count)
-	if e.gate > 0 && !s.CaughtUp {
+	e.requiredCount = max(e.requiredCount, watermark.Count)
+	if e.requiredCount > 0 && !s.CaughtUp {
 		s.LastScrapeTime = e.set.Clock() // applyBatch advances LastScrapeTime as it replays messages up to the last scrape
 	}
 	e.dropForeignWatermark(e.position)
@@ -242,7 +242,7 @@ func (e *Engine) updateCatchUp(pending uint64) {
 	if !s.CaughtUp && reached && e.settingsSaved {
 		s.CaughtUp = true
 		s.Remaining = 0
-		e.gate = 0
+		e.requiredCount = 0
 		e.checkpointer.trigger() // save now, so that these messages need not be replayed again after a crash
 		e.log.Info("caught up", "sequence", seq, "messages", seq-min(s.replayFrom, seq), "took",
 			time.Since(s.replaySince).Round(time.Millisecond))

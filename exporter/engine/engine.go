@@ -47,18 +47,18 @@ type Engine struct {
 	set             *collectors.Set
 	recorder        *history.Recorder // records the report history of set
 	position        stream.Position
-	history         appliedHistory
+	applied         appliedHistory
 	rejects         rejectHistory
 	rejectionRun    rejectionRun
 	mistakes        *mistakes.Detector
 	traceSummaries  tracesummary.Board
 	baselinesFull   bool // whether the engine has warned about the bound on baselines
-	// gate is the number of messages that must have been applied before KPIs are served. It is
+	// requiredCount is the number of messages that must have been applied before KPIs are served. It is
 	// normally the number that the last scrape included, so that no counter appears to decrease
 	// after a restart.
-	gate   uint64
-	lost   uint64 // number of messages that the broker lost after they had been applied or scraped
-	status Status
+	requiredCount uint64
+	lost          uint64 // number of messages that the broker lost after they had been applied or scraped
+	status        Status
 }
 
 // New returns an Engine that continues from the newest checkpoint in the store. It fails if that
@@ -119,8 +119,8 @@ func (e *Engine) restore() error {
 	e.settingsPending = e.cfg.ChangesFrom(e.active) != ""
 	e.position = cp.Position
 	e.lost = cp.Lost
-	e.gate = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
-	e.history.restore(cp.History)
+	e.requiredCount = cp.Count + max(cp.Gate, cp.Seq) - cp.Seq
+	e.applied.restore(cp.History)
 	e.checkpointer.restored(cp, readCounters(e.set), e.recorder.Finished())
 	e.log.Info("restored checkpoint", "stream", cp.Stream, "sequence", cp.Seq, "epoch", cp.Epoch)
 	return nil
@@ -203,11 +203,11 @@ func (e *Engine) applyMessage(m *stream.Message, result *decodeResult) {
 		// The stream has lost messages that a scrape included, and KPIs are withheld until as many
 		// new events have been counted. This message added nothing to the counters, so wait for one
 		// more message.
-		e.gate++
+		e.requiredCount++
 	}
 	e.position.Applied = result.applied
-	e.position.Count = e.history.count + 1
-	e.history.add(e.position.Applied)
+	e.position.Count = e.applied.count + 1
+	e.applied.add(e.position.Applied)
 }
 
 // Position returns the position of the last message applied.
@@ -245,7 +245,7 @@ func (e *Engine) snapshotCheckpoint(since *counterSnapshot) (*Checkpoint, *count
 	now := readCounters(e.set)
 	cp := &Checkpoint{
 		Position: e.position, Fingerprint: e.fingerprint, KeyID: e.cfg.KeyID, Gate: e.position.Seq + e.behindWatermark(), Lost: e.lost,
-		Sections: append(e.set.Sections(), e.recorder.Section()), History: e.history.list(), days: e.recorder.Finished(),
+		Sections: append(e.set.Sections(), e.recorder.Section()), History: e.applied.list(), days: e.recorder.Finished(),
 	}
 	err := now.decreased(since)
 	return cp, now, err

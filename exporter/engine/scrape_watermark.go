@@ -46,7 +46,7 @@ func (e *Engine) restoreWatermark() {
 	}
 	switch {
 	case err == nil && at.Stream == "": // there was no scrape, or an administrator deleted the watermark to avoid waiting
-		e.gate = 0
+		e.requiredCount = 0
 	case e.set.Clock() == 0: // the state is empty, so do not wait for the old counts; Prometheus sees a counter reset
 		at.Count = 0
 	case at.Count == 0:
@@ -54,13 +54,15 @@ func (e *Engine) restoreWatermark() {
 		at.Count = e.position.Count + max(at.Seq, e.position.Seq) - e.position.Seq
 	}
 	e.watermark.at = at
-	e.gate = max(e.gate, e.watermarkIn(e.position).Count)
+	e.requiredCount = max(e.requiredCount, e.watermarkIn(e.position).Count)
 }
 
 // behindWatermark returns how many more messages must be applied before the counters are as high as
 // in earlier scrapes. After a crash, these are normally the messages that follow the checkpoint. If
 // the stream no longer has those messages, the same number of new events must arrive instead.
-func (e *Engine) behindWatermark() uint64 { return max(e.gate, e.position.Count) - e.position.Count }
+func (e *Engine) behindWatermark() uint64 {
+	return max(e.requiredCount, e.position.Count) - e.position.Count
+}
 
 // watermarkIn returns the sequence number and message count of the last scrape, provided that the
 // scrape was in the same stream and epoch as the given position. Otherwise it returns zero.
@@ -82,7 +84,7 @@ func (e *Engine) dropEstimatedCount(at stream.Position) {
 	defer e.watermark.mu.Unlock()
 	if e.watermark.countEstimated && e.watermark.at.SameStream(at) {
 		e.watermark.at.Count = 0
-		e.gate = 0 // e.gate came from a checkpoint of the same old release, so it is too high as well
+		e.requiredCount = 0 // e.requiredCount came from a checkpoint of the same old release, so it is too high as well
 	}
 }
 

@@ -67,8 +67,8 @@ func (e *Engine) reconcile(ctx context.Context, m *stream.Mismatch) error {
 func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at := e.position
-	applied := e.history.list()
-	lastEvent := e.history.lastEvent
+	applied := e.applied.list()
+	lastEvent := e.applied.lastEvent
 	e.mu.Unlock()
 	d := divergenceSearch{source: e.source, at: at, applied: applied}
 	d.at.Created = time.Time{}
@@ -89,7 +89,7 @@ func (e *Engine) adoptRestoredStream(ctx context.Context, m *stream.Mismatch) er
 	e.mu.Lock()
 	defer e.mu.Unlock()
 	if lacksOnlyTicks {
-		e.history.truncate(d.common)
+		e.applied.truncate(d.common)
 		at.Applied = d.common
 	}
 	e.log.Warn("stream was recreated with the same messages, probably from a backup; resuming", "created", d.info.Created, "sequence", at.Seq)
@@ -115,10 +115,10 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 		e.settingsPending = false
 		e.settingsSaved = true
 		e.lost = 0
-		e.gate = 0
+		e.requiredCount = 0
 	}
 	e.recorder.Interrupt() // the old stream may have had further messages
-	e.history = appliedHistory{}
+	e.applied = appliedHistory{}
 	e.status.LastScrapeTime = 0
 	e.restartAt(to)
 }
@@ -126,7 +126,7 @@ func (e *Engine) startOver(m *stream.Mismatch) {
 // restartAt moves the position to another stream, or back to an earlier message after the broker
 // lost messages. The engine then has to catch up again before it serves KPIs.
 func (e *Engine) restartAt(at stream.Position) {
-	e.gate = at.Count + e.behindWatermark()
+	e.requiredCount = at.Count + e.behindWatermark()
 	e.position = at
 	e.digests.reset()
 	e.status.CaughtUp = false
@@ -149,11 +149,11 @@ func checkCoversWatermark(info stream.Info, watermarkSeq uint64) error {
 
 // verifyHistory checks that the stream still holds the messages that were counted. It is needed if
 // the last applied message has been deleted from the stream and so cannot be compared. Instead, it
-// compares the newest message in e.history that the stream still has, and returns a
+// compares the newest message in e.applied that the stream still has, and returns a
 // *stream.Mismatch if that message differs.
 func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 	e.mu.Lock()
-	d := divergenceSearch{source: e.source, at: e.position, applied: e.history.list(), info: info}
+	d := divergenceSearch{source: e.source, at: e.position, applied: e.applied.list(), info: info}
 	e.mu.Unlock()
 	switch k, v, err := d.compareNewest(ctx); {
 	case err != nil:
@@ -172,7 +172,7 @@ func (e *Engine) verifyHistory(ctx context.Context, info stream.Info) error {
 func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) error {
 	e.mu.Lock()
 	at := e.position
-	d := divergenceSearch{source: e.source, at: at, applied: e.history.list()}
+	d := divergenceSearch{source: e.source, at: at, applied: e.applied.list()}
 	e.mu.Unlock()
 	watermark := e.watermarkIn(at)
 	if err := d.find(ctx); err != nil {
@@ -203,7 +203,7 @@ func (e *Engine) resumeAfterLostTail(ctx context.Context, m *stream.Mismatch) er
 	defer e.mu.Unlock()
 	e.log.Warn("NATS lost its newest messages; resuming with the first uncounted message", "sequence", d.common.Seq,
 		"stored", time.Unix(0, d.common.Time).UTC(), "lost", lost, "field", m.Field, "have", m.Have, "want", m.Want)
-	e.history.truncate(d.common)
+	e.applied.truncate(d.common)
 	e.lost += lost
 	e.recorder.Interrupt() // the lost messages may include unread messages
 	e.restartAt(stream.Position{Stream: at.Stream, Created: at.Created, Subjects: at.Subjects, Epoch: at.Epoch + 1, Applied: d.common})
