@@ -41,7 +41,7 @@ var (
 	GoalsReached = Ratio("Run success rate",
 		"Percentage of finished AI agent and workflow runs whose result was \"success\". For a run that is derived from a trace, "+
 			"this only means that its span had no error. It does not show that the user got what they needed.",
-		All(AgentOutcomes).Is("result", event.Success), All(AgentOutcomes)).formerly("Goals reached").within().lowIsBad().
+		All(AgentOutcomes).Is("result", event.Success), All(AgentOutcomes)).formerly("Goals reached").missingIsZero().lowIsBad().
 		perChat(successfulRuns, agentRuns)
 	ViewsByAgent    = Views.groupBy("Views by agent", Agent)
 	LikesByAgent    = ThumbsUp.groupBy("Thumbs up by agent", Agent)

@@ -67,7 +67,7 @@ var (
 	OpenChats = Number("Open chats",
 		"Number of chats that have started and have not closed yet.",
 		All(ChatsOpen))
-	LengthOfChat = Mean("Average chat duration",
+	AverageChatDuration = Mean("Average chat duration",
 		"Average time from the start of a chat to its last activity. Only closed chats are included.",
 		UnitSeconds, All(ChatDuration)).formerly("Average length of a chat")
 	MessagesPerChat = Mean("User messages per chat",
@@ -218,15 +218,15 @@ func newChats(d deps) *Module {
 			userIDs(ChatsRecontacted),
 			// Many chat logs give a question and its answer the same time, so these durations are all 0.
 			signal("separate times for questions and answers", TimeToAnswer.Numerator).inferred().inColumn("response_time", "answer_time"),
-			signal("closed chats with a measurable duration", LengthOfChat.Numerator).inferred(),
+			signal("closed chats with a measurable duration", AverageChatDuration.Numerator).inferred(),
 			signal("escalated chats", All(ChatsOutcome).Is("outcome", session.Escalated)).inferred(),
 			onlyInEvents("chat starts and ends", explicitOutcomes),
 		},
 		KPIs: []KPI{
-			Chats, LengthOfChat, MessagesPerChat, Containment, AbandonedChats, FallbackRate, TimeToAnswer, ProactiveReplyRate,
+			Chats, AverageChatDuration, MessagesPerChat, Containment, AbandonedChats, FallbackRate, TimeToAnswer, ProactiveReplyRate,
 		},
 		Baselines:  []*Baseline{FallbackBaseline, AbandonmentBaseline},
 		Breakdowns: []Breakdown{outcomeTable},
-		Headlines:  []KPI{OpenChats, Chats, Containment, LengthOfChat},
+		Headlines:  []KPI{OpenChats, Chats, Containment, AverageChatDuration},
 	}
 }

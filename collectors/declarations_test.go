@@ -108,7 +108,7 @@ func formatNonZero(pairs ...any) string {
 }
 
 func TestWhereFiltersEverySeriesOfACopy(t *testing.T) {
-	k := Ratio("", "", All(Messages).withLegacy(All(ToolCalls)), Failed(ToolCalls)).perChat(toolCalls, nil)
+	k := Ratio("", "", All(Messages).withLegacy(All(ToolCalls)), Failed(ToolCalls)).perChat(toolCallTally, nil)
 	filtered := k.Where(metric.Bot, "shop")
 	require.Equal(t, "bot_messages_total{bot=shop} legacy=bot_tool_calls_total{bot=shop}", formatSeries(filtered.Numerator.Series))
 	require.Equal(t, "bot_tool_calls_total{error!=}{bot=shop}", formatSeries(filtered.Denominator.Series))

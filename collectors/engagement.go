@@ -20,7 +20,7 @@ var (
 	ReturningRate = Ratio("Returning rate",
 		"Percentage of active users who came back for another visit.",
 		cohort(session.CohortReturning), cohort(session.CohortActive)).lowIsBad().looksBack(EarlierVisits)
-	ShareOfNewUsers = Ratio("New user rate",
+	NewUserRate = Ratio("New user rate",
 		"Percentage of active users who used the bot for the first time.",
 		cohort(session.CohortNew),
 		cohort(session.CohortActive)).formerly("Share of new users").looksBack(EarlierVisits)

@@ -271,8 +271,8 @@ func Mean(name, description string, unit Unit, count Count) KPI {
 	return KPI{Name: name, Description: description, Unit: unit, Numerator: sum, Denominator: count}
 }
 
-// within returns a copy of k that shows 0 if its numerator has no series yet. See [KPI.MissingIsZero].
-func (k KPI) within() KPI { k.MissingIsZero = true; return k }
+// missingIsZero returns a copy of k that shows 0 if its numerator has no series yet. See [KPI.MissingIsZero].
+func (k KPI) missingIsZero() KPI { k.MissingIsZero = true; return k }
 
 // optional returns a copy of k with [KPI.Optional] set.
 func (k KPI) optional() KPI { k.Optional = true; return k }

@@ -18,8 +18,8 @@ import (
 // unlistedKPIs holds, by module name, the KPIs that appear in neither Module.KPIs nor
 // Module.Headlines. Listing them here gets them checked by the golden tests too.
 var unlistedKPIs = map[string][]KPI{
-	"messages": {MessagesOfUserPerDay}, "chats": {ChatsWithoutRecontact}, "engagement": {ShareOfNewUsers, TotalUsers},
-	"feedback": {Reviewable, RatedShare, NegativeShare}, "satisfaction": {SurveysShown}, "stream": {RejectedEvents, DelayOfEvents},
+	"messages": {MessagesPerUserPerDay}, "chats": {ChatsWithoutRecontact}, "engagement": {NewUserRate, TotalUsers},
+	"feedback": {Reviewable, RatedShare, NegativeShare}, "satisfaction": {SurveysShown}, "stream": {RejectedEvents, AverageEventDelay},
 }
 
 // formatKPIs renders a module's KPIs as text for the golden file kpis.txt. Each line shows one
@@ -128,8 +128,8 @@ func TestSignificanceScalesWithSampleSize(t *testing.T) {
 		{Containment, 0.5, 0.55, 1250, 1250, -1.01, -0.99}, // the same difference, as a decrease
 		{Containment, 0.55, 0.5, 2500, 1e9, 3.95, 4.05},    // the standard deviation is 0.01 if the earlier period has a huge sample
 		{Containment, 0.1, 0.07, 1e9, 625, 1.1, 1.2},       // the standard deviation is smaller near 0 or 1
-		{AverageScore, 3.2, 3, 1e9, 625, 1.99, 2.02},       // the standard deviation is 0.0566 on the scale from 1 to 5
-		{AverageScore, 3, 3.2, 1250, 1250, -2.02, -1.99},   // the same standard deviation as above, from two equal samples
+		{AverageCSAT, 3.2, 3, 1e9, 625, 1.99, 2.02},        // the standard deviation is 0.0566 on the scale from 1 to 5
+		{AverageCSAT, 3, 3.2, 1250, 1250, -2.02, -1.99},    // the same standard deviation as above, from two equal samples
 
 		{KPI{Unit: UnitScore, NoDirection: true}, 0.55, 0.5, 1250, 1250, 0.99, 1.01}, // an evaluation score varies like a ratio
 	} {

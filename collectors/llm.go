@@ -58,7 +58,7 @@ var (
 	FailedLLMCalls = Ratio("LLM error rate",
 		"Percentage of LLM calls that failed with an error.",
 		Failed(LLMCalls), All(LLMCalls)).formerly("Failed model calls").
-		within().perChat(failedModelCalls, modelCalls)
+		missingIsZero().perChat(failedModelCalls, modelCalls)
 	MeanLLMCallDuration = Mean("Average LLM latency",
 		"Average duration of an LLM call. Calls that were reported without a duration are not included.",
 		UnitSeconds, All(LLMDuration)).formerly("Average duration of a call").minChange(0.5)

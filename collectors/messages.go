@@ -24,19 +24,19 @@ var (
 	AllMessages = Number("Messages",
 		"Number of messages sent by users, the bot and human agents.",
 		All(Messages))
-	MessagesOfUsers = Number("User messages",
+	UserMessageCount = Number("User messages",
 		"Number of messages that users sent.",
 		All(Messages).Is("sender", event.SenderUser)).formerly("Messages of users").perChat(userMessages, nil)
-	MessagesOfBots = Number("Bot messages",
+	BotMessageCount = Number("Bot messages",
 		"Number of messages that the bot sent. A streamed or edited message is counted once.",
 		All(Messages).Is("sender", event.SenderBot)).formerly("Messages of the assistant").perChat(botMessages, nil)
-	MessagesOfOperators = Number("Human agent messages",
+	HumanAgentMessageCount = Number("Human agent messages",
 		"Number of messages that human agents sent.",
 		All(Messages).Is("sender", event.SenderOperator)).formerly("Messages of operators").perChat(operatorMessages, nil)
 	MessagesByInput = Number("",
 		"Number of user messages, grouped by how the user entered them (such as text, button or voice).",
 		All(MessageInputs)).groupBy("User messages by input type", MessageInputs.Label("input")).formerly("Messages of users by input")
-	MessagesOfUserPerDay = Mean("Messages per user per day",
+	MessagesPerUserPerDay = Mean("Messages per user per day",
 		"Average number of messages that a user sent in one day. A day is counted after it ends, and only for users who sent a "+
 			"message that day.",
 		UnitMean,
@@ -68,12 +68,12 @@ func newMessages(d deps) *Module {
 			}
 		},
 		Signals: []Signal{
-			signal("messages from human agents", MessagesOfOperators.Numerator).reveals(AspectHandover).inferred(),
+			signal("messages from human agents", HumanAgentMessageCount.Numerator).reveals(AspectHandover).inferred(),
 			labelSignal("input types", MessageInputs, "input", event.InputText).inferred(),
 			userIDs(UserMessages),
 		},
-		KPIs:      []KPI{AllMessages, MessagesOfUsers, MessagesOfBots, MessagesOfOperators, MessagesByInput},
-		Details:   []KPI{MessagesOfUserPerDay},
-		Headlines: []KPI{AllMessages, MessagesOfUsers, MessagesOfBots},
+		KPIs:      []KPI{AllMessages, UserMessageCount, BotMessageCount, HumanAgentMessageCount, MessagesByInput},
+		Details:   []KPI{MessagesPerUserPerDay},
+		Headlines: []KPI{AllMessages, UserMessageCount, BotMessageCount},
 	}
 }

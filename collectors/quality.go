@@ -32,16 +32,16 @@ var (
 		All(GuardrailChecks)).formerly("Safety checks")
 	FlaggedChecks = Ratio("Guardrail flag rate",
 		"Percentage of guardrail checks that found a problem but let the message through.",
-		All(GuardrailChecks).Is("result", event.Flagged), All(GuardrailChecks)).formerly("Flagged").within().
+		All(GuardrailChecks).Is("result", event.Flagged), All(GuardrailChecks)).formerly("Flagged").missingIsZero().
 		perChat(flaggedChecks, allChecks)
 	BlockedChecks = Ratio("Guardrail block rate",
 		"Percentage of guardrail checks that blocked the message.",
 		All(GuardrailChecks).Is("result", event.Blocked),
-		All(GuardrailChecks)).formerly("Blocked").within().perChat(blockedChecks, allChecks)
+		All(GuardrailChecks)).formerly("Blocked").missingIsZero().perChat(blockedChecks, allChecks)
 	AllEvaluations = Number("Evaluations",
 		"Number of times that a person or an automated evaluator assessed a chat or a response.",
 		All(Evaluations))
-	AverageGrade = Mean("Average evaluation score",
+	AverageEvaluationScore = Mean("Average evaluation score",
 		"Average score that all evaluators together gave to chats and responses, on a scale from 0 to 1.",
 		UnitScore, All(EvaluationScore)).formerly("Average score, 0 to 1").noDirection()
 	ScoreByEvaluator = Mean("",
@@ -87,7 +87,7 @@ func newQuality(d deps) *Module {
 			signal("guardrail checks", All(GuardrailChecks)),
 			signal("evaluations", All(Evaluations), EvaluationScore),
 		},
-		KPIs:      []KPI{Checks, FlaggedChecks, BlockedChecks, AllEvaluations, AverageGrade, ScoreByEvaluator},
-		Headlines: []KPI{Checks, BlockedChecks, AllEvaluations, AverageGrade},
+		KPIs:      []KPI{Checks, FlaggedChecks, BlockedChecks, AllEvaluations, AverageEvaluationScore, ScoreByEvaluator},
+		Headlines: []KPI{Checks, BlockedChecks, AllEvaluations, AverageEvaluationScore},
 	}
 }

@@ -39,7 +39,7 @@ func (s score) String() string {
 
 // KPIs of satisfaction. A corrected CSAT rating is counted once, with its latest score.
 var (
-	AverageScore = KPI{Name: "CSAT score", Unit: UnitScore,
+	AverageCSAT = KPI{Name: "CSAT score", Unit: UnitScore,
 		Description: "Average customer satisfaction (CSAT) rating, from 1 (very unsatisfied) to 5 (very satisfied). " +
 			"Only the latest rating of each chat is counted.",
 		Numerator:   NetChange(CSATPoints).withLegacy(AverageFirstScore.Numerator),
@@ -146,9 +146,9 @@ func newSatisfaction(d deps) *Module {
 			signal("CSAT ratings", All(CSATScore), CSATVotes, CSATPoints).reveals(AspectRating).inColumn("csat"),
 			signal("CSAT survey offers", All(CSATOffered)),
 		},
-		KPIs:       []KPI{AverageScore, Votes, SatisfiedUsers, ResponseRate},
+		KPIs:       []KPI{AverageCSAT, Votes, SatisfiedUsers, ResponseRate},
 		Baselines:  []*Baseline{CSATBaseline},
 		Breakdowns: []Breakdown{scoreTable},
-		Headlines:  []KPI{AverageScore, Votes, ResponseRate},
+		Headlines:  []KPI{AverageCSAT, Votes, ResponseRate},
 	}
 }

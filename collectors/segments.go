@@ -63,7 +63,7 @@ var segmentTable = breakdown("Segments",
 	column("Votes", countOf(All(SegmentCSATVotes))).
 	optionalColumn("Cost", KPI{Unit: UnitMoney, Numerator: All(SegmentCost), GroupBy: []metric.Label{Currency}}).
 	splitsOutcomes(segmentContainment, segmentRate(session.Escalated), segmentAbandonment).
-	splits(AverageScore.Name, segmentScore).
+	splits(AverageCSAT.Name, segmentScore).
 	shownAs(WorstFirst)
 
 var (
@@ -75,7 +75,7 @@ var (
 
 // segmentRate returns the share of the engaged chats with a segment that had one of the outcomes.
 func segmentRate(outcomes ...any) KPI {
-	return Ratio("", "", All(SegmentChats).Is("outcome", outcomes...), engagedWithSegment).within()
+	return Ratio("", "", All(SegmentChats).Is("outcome", outcomes...), engagedWithSegment).missingIsZero()
 }
 
 func newSegments(d deps) *Module {

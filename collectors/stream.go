@@ -57,7 +57,7 @@ var (
 	LostMessages = Number("Lost messages",
 		"Number of messages that were removed from the NATS stream before the exporter read them.",
 		All(EventsLost))
-	DelayOfEvents = Mean("Average event delay",
+	AverageEventDelay = Mean("Average event delay",
 		"Average time from an event's timestamp until NATS stored the event.",
 		UnitSeconds, All(EventDelay)).formerly("Average delay of events")
 )

@@ -20,32 +20,32 @@ var (
 
 // KPIs of tools.
 var (
-	CallsOfTools = Number("Tool calls",
+	ToolCallCount = Number("Tool calls",
 		"Number of times that AI agents called a tool, an API or a knowledge base.",
 		All(ToolCalls))
-	FailedCallsOfTools = Ratio("Tool error rate",
+	ToolErrorRate = Ratio("Tool error rate",
 		"Percentage of tool calls that failed with an error.",
-		Failed(ToolCalls), All(ToolCalls)).formerly("Failed tool calls").within().perChat(failedToolCalls, toolCalls)
+		Failed(ToolCalls), All(ToolCalls)).formerly("Failed tool calls").missingIsZero().perChat(toolErrorTally, toolCallTally)
 )
 
 // ToolErrorBaseline observes the calls to each tool.
 var ToolErrorBaseline = &Baseline{
-	Name: "tool_errors", Scale: baseline.Rate, Per: []metric.Label{Tool}, Measures: []Measure{{KPI: FailedCallsOfTools}},
+	Name: "tool_errors", Scale: baseline.Rate, Per: []metric.Label{Tool}, Measures: []Measure{{KPI: ToolErrorRate}},
 	kinds: []event.Kind{event.ToolCalled}, capped: true,
 }
 
 // The numerators and denominators of the KPIs for a single chat.
 var (
-	toolCalls       = kindTally("tool_calls", event.ToolCalled)
-	failedToolCalls = EventTally("failed_tool_calls", func(f *session.Fact) bool { return f.Kind == event.ToolCalled && f.Error != "" })
+	toolCallTally  = kindTally("tool_calls", event.ToolCalled)
+	toolErrorTally = EventTally("failed_tool_calls", func(f *session.Fact) bool { return f.Kind == event.ToolCalled && f.Error != "" })
 )
 
 var toolTable = breakdown("Tools", "", Dimension{"Tool", Tool}).
-	column("Calls", CallsOfTools).
+	column("Calls", ToolCallCount).
 	column("Errors", countOf(Failed(ToolCalls))).
-	column("Error rate", FailedCallsOfTools).
+	column("Error rate", ToolErrorRate).
 	column("Average duration", Mean("", "", UnitSeconds, All(ToolDuration))).
-	splits(FailedCallsOfTools.Name, FailedCallsOfTools)
+	splits(ToolErrorRate.Name, ToolErrorRate)
 
 func newTools(d deps) *Module {
 	names := metric.NewLabelLimit("admitted", d.cfg.MaxTools, Tool)
@@ -67,9 +67,9 @@ func newTools(d deps) *Module {
 			}
 		},
 		Signals:    []Signal{signal("tool calls", All(ToolCalls), ToolDuration)},
-		KPIs:       []KPI{CallsOfTools, FailedCallsOfTools},
+		KPIs:       []KPI{ToolCallCount, ToolErrorRate},
 		Baselines:  []*Baseline{ToolErrorBaseline},
 		Breakdowns: []Breakdown{toolTable},
-		Headlines:  []KPI{CallsOfTools, FailedCallsOfTools, CallsOfTools.groupBy("Tool calls by tool", Tool).formerly("Calls by tool")},
+		Headlines:  []KPI{ToolCallCount, ToolErrorRate, ToolCallCount.groupBy("Tool calls by tool", Tool).formerly("Calls by tool")},
 	}
 }

@@ -40,7 +40,7 @@ var (
 
 // topicRate returns the share of the given chats in the engaged chats with a topic.
 func topicRate(chats Count) KPI {
-	return Ratio("", "", chats, All(TopicChats).Not("outcome", session.Unengaged)).within()
+	return Ratio("", "", chats, All(TopicChats).Not("outcome", session.Unengaged)).missingIsZero()
 }
 
 func newTopics(d deps) *Module {

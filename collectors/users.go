@@ -22,9 +22,9 @@ var (
 		"Number of different users who interacted with the bot. The same person on another device or browser is counted as "+
 			"another user.",
 		All(UsersActive)).primary()
-	UsersOfDevices  = UniqueUsers.groupBy("Unique users by device", Device)
-	UsersOfBrowsers = UniqueUsers.groupBy("Unique users by browser", Browser)
-	FirstTimeUsers  = Number("First-time users",
+	UsersByDevice  = UniqueUsers.groupBy("Unique users by device", Device)
+	UsersByBrowser = UniqueUsers.groupBy("Unique users by browser", Browser)
+	FirstTimeUsers = Number("First-time users",
 		"Number of users who interacted with the bot for the first time during the selected period.",
 		All(UsersNew)).formerly("Users seen for the first time").looksBack(EarlierVisits)
 )
@@ -53,7 +53,7 @@ func newUsers(d deps) *Module {
 			labelSignal("devices", UsersNew, Device.Name, "unknown"),
 			labelSignal("browsers", UsersNew, Browser.Name, "unknown"),
 		},
-		KPIs:       []KPI{UniqueUsers, FirstTimeUsers, UsersOfDevices, UsersOfBrowsers},
+		KPIs:       []KPI{UniqueUsers, FirstTimeUsers, UsersByDevice, UsersByBrowser},
 		Breakdowns: []Breakdown{userTable},
 		Headlines:  []KPI{UniqueUsers, FirstTimeUsers},
 	}

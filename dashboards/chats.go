@@ -69,7 +69,7 @@ func chatsBoard(b *board) {
 		b.rateTrend(collectors.AbandonedChats).withUsual(b.usual(collectors.AbandonmentBaseline)).noValue(noClosedChats),
 		b.lines("User messages and replies", "Number of user messages, and of the bot's replies to them. If messages continue while "+
 			"replies stop, the bot is not responding. Greetings and proactive messages are not replies.").
-			series("user messages", b.perStep(collectors.MessagesOfUsers), color(second)).
+			series("user messages", b.perStep(collectors.UserMessageCount), color(second)).
 			series("bot replies", b.perStep(count(collectors.TimeToAnswer.Denominator)), color(primary)).
 			watchedBy("BotSilent").noValue(noMessage),
 		b.quantileTrend("Response time", "the time from a user's first unanswered message to the bot's reply", collectors.TimeToAnswer).
@@ -98,7 +98,7 @@ func chatsBoard(b *board) {
 		b.multiStat("Chat frequency and duration", "How long chats last and how often users chat.\n\n"+
 			"- **Average chat duration**: time from the start of a chat to its last activity.\n"+
 			"- **Chats per user**: chats divided by unique users, over the period selected under \"User "+
-			"window\".", collectors.LengthOfChat).
+			"window\".", collectors.AverageChatDuration).
 			instant("chats per user"+userWindowSuffix, b.perUser(collectors.Chats), decimals(2)).noValue(noClosedChats),
 		b.repeatContactRate(),
 		b.kpi(collectors.ProactiveReplyRate).noValue(noOutreach),

@@ -38,7 +38,7 @@ func engagementBoard(b *board) {
 				"- **Seen before, returned**: first seen before that period, and came back."+rollingWindowNote).
 			instant("new, visited once", one.Sub(b.total(collectors.ReturningRate)), color(second)).
 			instant("new, returned", b.total(newOrBack).Sub(one), color(third)).
-			instant("seen before, returned", one.Sub(b.total(collectors.ShareOfNewUsers))).
+			instant("seen before, returned", one.Sub(b.total(collectors.NewUserRate))).
 			set(units[collectors.UnitRatio]...).set(axisMax(1)).noValue(noUser),
 	)
 	b.line(12,

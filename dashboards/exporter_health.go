@@ -150,7 +150,7 @@ func (b *board) healthState() {
 // eventDelayChart charts the percentile of the event delay that its alert watches. Like that alert, it
 // shows the worst bot and channel, which a percentile of all events would hide.
 func (b *board) eventDelayChart() *panel {
-	alert := b.alertLimits[collectors.DelayOfEvents.Name]
+	alert := b.alertLimits[collectors.AverageEventDelay.Name]
 	name := percentileName(alert.Quantile)
 	p := b.lines("Event delay", "The "+name+" of the time between an event's timestamp and the moment when NATS stored it, for the worst "+
 		"bot and channel. A high value means that a sender queues events or has an incorrect clock."+estimateNote)

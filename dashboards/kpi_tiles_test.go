@@ -55,12 +55,12 @@ func TestBotThatNeverSentAFallbackHasNoFallbackRate(t *testing.T) {
 }
 
 func TestSmallSampleShowsItsValueAndSize(t *testing.T) {
-	p := newBoard(Defaults(), chatsModule(), nil, nil).kpi(collectors.AverageScore)
+	p := newBoard(Defaults(), chatsModule(), nil, nil).kpi(collectors.AverageCSAT)
 	for _, days := range []int{2, 10} { // without and with an earlier period
 		h, end := hourlyHistory(t, days, map[string]float64{collectors.CSATVotes.Name + `{score="4"}`: 1, collectors.CSATPoints.Name + `{}`: 4.1})
 		require.InDeltaMapValues(t, map[string]float64{thisPeriod: 4.1, smallSample: 24}, shownLines(t, p, h, end, ".*"), 1e-9)
 	}
-	require.Equal(t, "votes", sampleNoun(collectors.AverageScore))
+	require.Equal(t, "votes", sampleNoun(collectors.AverageCSAT))
 }
 
 func TestIncompleteEarlierPeriodIsNotCompared(t *testing.T) {

@@ -31,8 +31,8 @@ func messagesBoard(b *board) {
 			"- **Per day**: covers the days that ended in the selected time range.\n"+
 			"- **Per chat**: covers the chats that closed in the selected time range.\n"+
 			"- **Per user**: covers the last 1, 7 or 30 days (see \"User window\").",
-			collectors.MessagesOfUserPerDay, collectors.MessagesPerChat).
-			instant("messages per user"+userWindowSuffix, b.perUser(collectors.MessagesOfUsers), decimals(1)).noValue(noMessage),
+			collectors.MessagesPerUserPerDay, collectors.MessagesPerChat).
+			instant("messages per user"+userWindowSuffix, b.perUser(collectors.UserMessageCount), decimals(1)).noValue(noMessage),
 	)
 	b.line(chartHeight,
 		b.bars("Messages over time", "Number of messages, by sender. If user messages continue while bot messages stop, the bot is not "+
@@ -49,7 +49,7 @@ func messagesBoard(b *board) {
 		b.botChannelTable("Bots and channels", "Number of messages for each bot and channel. \"Messages\" includes messages from users, "+
 			"bots and human agents.").
 			kpi("Messages", collectors.AllMessages, bar(primary)...).
-			kpi("User messages", collectors.MessagesOfUsers).sortBy("Messages").noValue(noMessage),
+			kpi("User messages", collectors.UserMessageCount).sortBy("Messages").noValue(noMessage),
 	)
 }
 

@@ -40,7 +40,7 @@ func (b *board) botTable() *panel {
 	p.column("Alerts", firing.Or(none), append(thresholds(neutral, thresholdStep{1, negative}), coloredText())...)
 
 	const messages = "User messages"
-	p.column(messages, b.lastHour(collectors.MessagesOfUsers.Numerator), dashboardLink("bot-traffic"))
+	p.column(messages, b.lastHour(collectors.UserMessageCount.Numerator), dashboardLink("bot-traffic"))
 
 	questions := b.lastHour(collectors.All(collectors.Questions)).Where(">=", minQuestions)
 	answered := b.lastHour(collectors.All(collectors.ResponseTime)).Div(questions)

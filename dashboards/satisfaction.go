@@ -22,7 +22,7 @@ func satisfactionModule() module {
 		description: "Shows the customer satisfaction (CSAT) ratings that users give at the end of a chat, from 1 (very unsatisfied) to 5 " +
 			"(very satisfied). If a user changes a rating, only the latest rating is counted.",
 		headlines: func(b *board) headlines {
-			return headlines{numbers: []*panel{b.kpi(collectors.AverageScore).noValue(noVote)}, trends: []*panel{b.csatTrend()}, leads: true}
+			return headlines{numbers: []*panel{b.kpi(collectors.AverageCSAT).noValue(noVote)}, trends: []*panel{b.csatTrend()}, leads: true}
 		},
 	}
 }
@@ -32,7 +32,7 @@ func (b *board) csatTrend() *panel {
 	const description = "Average of the first customer satisfaction (CSAT) rating of each chat, from 1 to 5."
 	return b.kpiTrend("CSAT score over time", description, "CSAT score", collectors.AverageFirstScore).
 		withUsual(b.usual(collectors.CSATBaseline)).
-		withThresholds(collectors.AverageScore).set(unit(unitPlain), anyMinimum(), axisMax(5)).
+		withThresholds(collectors.AverageCSAT).set(unit(unitPlain), anyMinimum(), axisMax(5)).
 		chart(func(c *timeseries.FieldConfig) { c.AxisSoftMin = new(3.0) }).noValue(noVote) // an axis from 1 would flatten a drop
 }
 
@@ -42,7 +42,7 @@ func (b *board) ratingsByScore() *panel {
 		order[s.value] = i
 	}
 	return b.breakdown("Ratings by score", "Number of CSAT ratings with each score, from 1 (very unsatisfied) to 5 (very satisfied).").
-		parts(count(collectors.AverageScore.Denominator), collectors.CSATVotes.Label("score"), scores...).
+		parts(count(collectors.AverageCSAT.Denominator), collectors.CSATVotes.Label("score"), scores...).
 		transform("joinByField", joinByTime).
 		transform("organize", object{"excludeByName": object{}, "indexByName": order, "renameByName": object{}}).noValue(noVote)
 }
@@ -50,7 +50,7 @@ func (b *board) ratingsByScore() *panel {
 func satisfactionBoard(b *board) {
 	b.row(rangeRow)
 	b.line(tileHeight,
-		b.kpi(collectors.AverageScore).noValue(noVote),
+		b.kpi(collectors.AverageCSAT).noValue(noVote),
 		b.kpi(collectors.Votes).noValue(noVote),
 		b.kpi(collectors.ResponseRate).noValue(noSurvey),
 	)
@@ -66,7 +66,7 @@ func satisfactionBoard(b *board) {
 			"- **Satisfaction rate**: percentage of ratings that are 4 or 5.\n"+
 			"- **Survey response rate**: percentage of surveys that users answered.").
 			kpi("Ratings", collectors.Votes, bar(primary)...).
-			kpi("CSAT score", collectors.AverageScore).
+			kpi("CSAT score", collectors.AverageCSAT).
 			kpi("Satisfaction rate", collectors.SatisfiedUsers).
 			kpi("Survey response rate", collectors.ResponseRate).sortBy("Ratings").noValue(noSurvey),
 	)

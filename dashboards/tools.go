@@ -15,7 +15,7 @@ func toolsModule() module {
 				collectors.ToolErrorBaseline, collectors.Tool).noValue("No failed tool calls"),
 			b.table("Tools", "Number of calls, error rate and latency for each tool, such as an API or a knowledge base."+unfiltered).
 				key("Tool", collectors.Tool, append(freeFormColumn(), minWidth(120))...).
-				callColumns(collectors.FailedCallsOfTools).
+				callColumns(collectors.ToolErrorRate).
 				quantileColumn("Latency, p95", 0.95, mean(collectors.ToolDuration)).
 				sortBy("Calls").noValue(noToolCall),
 		}

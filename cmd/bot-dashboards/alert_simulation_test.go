@@ -80,7 +80,7 @@ func writeBotHistory(t *testing.T, name string, length time.Duration, adjust fun
 		}
 		set.Apply(at.UnixNano(), e, reject)
 	}
-	history, err := recorder.History(end)
+	history, err := recorder.Finish(end)
 	require.NoError(t, err)
 	blocks, err := backfill.NewBlockWriter(data, []backfill.Label{{Name: "job", Value: name}, {Name: "instance", Value: "a"}}, false)
 	require.NoError(t, err)

@@ -89,7 +89,7 @@ func (c *checker) quietBetween(ctx context.Context, cfg rules.Config, subject mo
 	// Some bots report only their calls, so the first kind of traffic that the bot had decides.
 	var shares []promql.Expr
 	for _, traffic := range []collectors.Count{
-		collectors.MessagesOfUsers.Numerator, collectors.All(collectors.LLMCalls), collectors.All(collectors.ToolCalls),
+		collectors.UserMessageCount.Numerator, collectors.All(collectors.LLMCalls), collectors.All(collectors.ToolCalls),
 	} {
 		inGap := scope.Count(traffic, promql.For(gap), promql.For(after))
 		shares = append(shares, inGap.Per(scope.Count(traffic, promql.For(before+gap+after), "")))

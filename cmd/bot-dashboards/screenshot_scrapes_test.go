@@ -92,7 +92,7 @@ func (s scenario) writeScrapes(t *testing.T, data string) {
 				own.add(labels.NewBuilder(sample.Metric).Set("instance", scenarioInstance).Labels(), at, sample.F)
 			}
 		}
-		history, err := recorder.History(scraped.Until)
+		history, err := recorder.Finish(scraped.Until)
 		require.NoError(t, err)
 		blocks, err := backfill.NewBlockWriter(data, target, false)
 		require.NoError(t, err)

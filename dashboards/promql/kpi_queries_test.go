@@ -26,8 +26,8 @@ func TestKPIQueriesMatchGoldenFile(t *testing.T) {
 	board.UserWindow = "$window"
 	board.Filters = []metric.Label{collectors.Model}
 	for _, k := range []collectors.KPI{
-		collectors.MessagesOfUsers, collectors.UniqueUsers, collectors.FallbackRate, collectors.PositiveFeedback, collectors.NoFeedback,
-		collectors.PositiveShare, collectors.MessagesOfUserPerDay, collectors.Containment,
+		collectors.UserMessageCount, collectors.UniqueUsers, collectors.FallbackRate, collectors.PositiveFeedback, collectors.NoFeedback,
+		collectors.PositiveShare, collectors.MessagesPerUserPerDay, collectors.Containment,
 		{Name: "Missing is zero", Numerator: collectors.All(collectors.LLMUnpricedCalls), Denominator: collectors.All(collectors.LLMCalls), MissingIsZero: true},
 	} {
 		fmt.Fprintln(&out, k.Name, "in reports")

@@ -16,7 +16,7 @@ const (
 // csatLow adds the rule for BotCSATLow.
 func (sel selection) csatLow(s Score) {
 	csat := collectors.AverageFirstScore
-	sel.recordLimit(collectors.AverageScore, s.Below, 0, s.MinCount)
+	sel.recordLimit(collectors.AverageCSAT, s.Below, 0, s.MinCount)
 	ratings := sel.count(csat.Denominator, s.Window, 0).Where(">=", s.MinCount)
 	low := sel.count(csat.Numerator, s.Window, 0).Div(ratings).Where("<", s.Below)
 	if s == sel.spec.defaults {

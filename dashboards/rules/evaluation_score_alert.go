@@ -17,9 +17,9 @@ const lastingWindows = 4
 // gradeChanged adds the rule for BotEvaluationScoreDropped. It fires on a change in either direction,
 // because a high score is bad for some evaluators, such as one that detects hallucinations.
 func (sel selection) gradeChanged(s GradeChange) {
-	grade := collectors.AverageGrade
+	score := collectors.AverageEvaluationScore
 	evaluator := collectors.Evaluator
-	current := sel.ratio(grade, s.Window, 0, evaluator)
+	current := sel.ratio(score, s.Window, 0, evaluator)
 	verb := "changed"
 	if !s.enabled() {
 		verb = "fell"
@@ -35,8 +35,8 @@ func (sel selection) gradeChanged(s GradeChange) {
 			"previous period.",
 	}
 	if !s.enabled() {
-		low := current.Compare("<", sel.ratio(grade, s.Before, s.Window, evaluator).Sub(promql.Number(s.Points)))
-		a.Expr = sel.withMinCountInBoth(low, grade, s.Window, s.Before, s.MinCount, evaluator)
+		low := current.Compare("<", sel.ratio(score, s.Before, s.Window, evaluator).Sub(promql.Number(s.Points)))
+		a.Expr = sel.withMinCountInBoth(low, score, s.Window, s.Before, s.MinCount, evaluator)
 		a.Threshold = "the average score in the last {window} is more than {points} lower than in the {before} before. Each " +
 			"period must have at least {min_count} scores"
 		sel.addAlert(a)
@@ -46,16 +46,16 @@ func (sel selection) gradeChanged(s GradeChange) {
 	scale := s.tolerance() * s.tolerance()
 	variance := round(s.Points * s.Points * scale)
 	evidence := round(gradeEvidence * scale)
-	scores := sel.count(grade.Denominator, s.Window, 0, evaluator).Where(">=", s.MinCount)
-	earlierScores := sel.count(grade.Denominator, s.Before, s.Window, evaluator).Where(">=", s.MinCount)
-	change := current.Sub(sel.count(grade.Numerator, s.Before, s.Window, evaluator).Div(earlierScores)).Func("abs")
+	scores := sel.count(score.Denominator, s.Window, 0, evaluator).Where(">=", s.MinCount)
+	earlierScores := sel.count(score.Denominator, s.Before, s.Window, evaluator).Where(">=", s.MinCount)
+	change := current.Sub(sel.count(score.Numerator, s.Before, s.Window, evaluator).Div(earlierScores)).Func("abs")
 	tolerance := promql.Number(variance).Add(promql.Number(evidence).Div(scores)).Func("sqrt")
 
 	long := lastingWindows * s.Window
 	points := round(s.Points * s.tolerance())
-	earlier := sel.hourlyMean(grade, s.Before, long, s.MinCount, evaluator)
+	earlier := sel.hourlyMean(score, s.Before, long, s.MinCount, evaluator)
 	drop := func(w Duration, minCount float64) promql.Expr {
-		return earlier.Sub(sel.hourlyMean(grade, w, 0, minCount, evaluator))
+		return earlier.Sub(sel.hourlyMean(score, w, 0, minCount, evaluator))
 	}
 	lasting := drop(long, s.MinCount).Where(">", points).And(drop(s.Window, s.MinCount).Where(">", points))
 	changed := change.Compare(">", tolerance).Or(lasting)

@@ -197,7 +197,7 @@ func kpiAlerts() []alertSpec {
 		alert("BotToolErrorsHigh", Rate{Share: Share{
 			Common: Common{Severity: warning, For: 10 * minute}, Windows: []Duration{hour}, Above: 0.2, MinCount: 40,
 		}, Adaptive: automatic}, shareAlert{
-			kpi:      collectors.FailedCallsOfTools,
+			kpi:      collectors.ToolErrorRate,
 			rate:     "tool error rate",
 			wholes:   "calls to the tool",
 			parts:    "failed, so the bot may be unable to complete tasks that need this tool",
@@ -227,7 +227,7 @@ func kpiAlerts() []alertSpec {
 		alert("BotEventsLate", Quantile{
 			Common: Common{Severity: warning, For: 30 * minute}, Window: 15 * minute, Quantile: 0.9, Above: 15 * minute, MinCount: 20,
 		}, quantileAlert{
-			kpi:     collectors.DelayOfEvents,
+			kpi:     collectors.AverageEventDelay,
 			name:    "event delay",
 			counted: "events",
 			impact:  "Events reach the NATS stream long after they happen, so the KPIs are out of date.",
@@ -243,7 +243,7 @@ func kpiAlerts() []alertSpec {
 func (sel selection) noAnswers(s NoAnswers) {
 	answers := collectors.TimeToAnswer.Denominator
 	add := func(w Duration, minCount, newChats float64, before Duration) {
-		e := sel.count(collectors.MessagesOfUsers.Numerator, w, 0).Where(">=", minCount)
+		e := sel.count(collectors.UserMessageCount.Numerator, w, 0).Where(">=", minCount)
 		e = sel.withMinCount(e, collectors.Chats.Numerator, w, 0, newChats).
 			And(sel.count(answers, w, 0).Where("==", 0)).And(sel.count(answers, before, 0).Where(">", 0))
 		sel.addAlert(Alert{

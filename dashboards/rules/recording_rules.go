@@ -38,9 +38,9 @@ var records = []struct {
 		b.ratio(windows, count(ended), count(collectors.Containment.Denominator))
 	}},
 	{"messages", func(b *builder, windows []Duration) {
-		sent := count(collectors.MessagesOfUsers.Numerator)
-		b.increases(append([]Duration{5 * minute}, windows...), sent, count(collectors.MessagesOfBots.Numerator),
-			count(collectors.MessagesOfOperators.Numerator))
+		sent := count(collectors.UserMessageCount.Numerator)
+		b.increases(append([]Duration{5 * minute}, windows...), sent, count(collectors.BotMessageCount.Numerator),
+			count(collectors.HumanAgentMessageCount.Numerator))
 		for _, w := range windows {
 			if slices.Contains(collectors.Window.Values, w.String()) {
 				active := b.scope.Of(collectors.UsersActive).Is(collectors.Window, w.String()).Now().Sum(perBot...)
@@ -76,16 +76,16 @@ var records = []struct {
 		b.derived(cost.by, cost.name, "usual2x", day, "(%[1]s offset 7d + %[1]s offset 14d) / 2 or %[1]s offset 7d", b.increase(cost, day))
 	}},
 	{"tools", func(b *builder, _ []Duration) {
-		b.kpi(collectors.FailedCallsOfTools)
-		calls := count(collectors.CallsOfTools.Numerator, collectors.Tool)
-		failed := count(collectors.FailedCallsOfTools.Numerator, collectors.Tool)
+		b.kpi(collectors.ToolErrorRate)
+		calls := count(collectors.ToolCallCount.Numerator, collectors.Tool)
+		failed := count(collectors.ToolErrorRate.Numerator, collectors.Tool)
 		failed.whole = &calls
 		b.ratio([]Duration{hour}, failed, calls, hour)
 	}},
 	{"quality", func(b *builder, windows []Duration) {
 		b.kpi(collectors.BlockedChecks, hour)
-		sum := count(collectors.AverageGrade.Numerator, collectors.Evaluator)
-		n := count(collectors.AverageGrade.Denominator, collectors.Evaluator)
+		sum := count(collectors.AverageEvaluationScore.Numerator, collectors.Evaluator)
+		n := count(collectors.AverageEvaluationScore.Denominator, collectors.Evaluator)
 		name := collectors.EvaluationScore.Name
 		for _, w := range windows {
 			b.derived(n.by, name, "mean", w, "%s / (%s > 0)", b.increase(sum, w), b.increase(n, w))
@@ -97,7 +97,7 @@ var records = []struct {
 		rejected := count(collectors.RejectedEvents.Numerator)
 		b.increases(append([]Duration{5 * minute}, windows...), events, rejected)
 		b.ratio(windows, rejected, count(collectors.RejectedEvents.Denominator).as(collectors.Events, "_judged"), hour)
-		b.quantile(collectors.DelayOfEvents, 0.9, 15*minute)
+		b.quantile(collectors.AverageEventDelay, 0.9, 15*minute)
 		b.increase(count(collectors.All(collectors.EventsLost)), hour)
 		b.increase(count(collectors.All(collectors.LabelOverflow), collectors.LabelOverflow.Labels...), day)
 	}},
@@ -112,7 +112,7 @@ func (b *builder) satisfaction(windows []Duration) {
 	name := collectors.CSATScore.Name
 	score := collectors.CSATVotes.Label("score").Name
 	changes := count(collectors.All(collectors.CSATChanges), collectors.CSATChanges.Label("from"), collectors.CSATChanges.Label("to"))
-	standing := count(collectors.AverageScore.Numerator).as(collectors.CSATScore, "_standing_sum")
+	standing := count(collectors.AverageCSAT.Numerator).as(collectors.CSATScore, "_standing_sum")
 	offered := count(collectors.ResponseRate.Denominator)
 	response := b.ratio(windows, votes, offered)
 	given := collectors.Mean("", "", 0, collectors.Votes.Numerator)
@@ -126,7 +126,7 @@ func (b *builder) satisfaction(windows []Duration) {
 	var squares []string
 	for _, v := range collectors.CSATVotes.Label("score").Values {
 		squares = append(squares,
-			v+"^2 * "+mustPromQL(b.scope.Count(collectors.AverageScore.Denominator.Is(score, v), week.window(), "", perBot...)))
+			v+"^2 * "+mustPromQL(b.scope.Count(collectors.AverageCSAT.Denominator.Is(score, v), week.window(), "", perBot...)))
 	}
 	n := b.increase(votes, week)
 	mean := "job_bot_channel:" + name + ":mean" + week.String()

@@ -20,7 +20,7 @@ func (sel selection) csatFallWithoutBaseline(s ScoreDrop) promql.Expr {
 // csatDropped adds the rules for BotCSATDropped.
 func (sel selection) csatDropped(s ScoreDrop) {
 	const meaning = "The average rating in customer satisfaction (CSAT) surveys is lower than usual."
-	sel.recordLimit(collectors.AverageScore, 0, 0, 0)
+	sel.recordLimit(collectors.AverageCSAT, 0, 0, 0)
 	csat := collectors.AverageFirstScore
 	fall := sel.ratio(csat, s.Window, s.Window).Sub(sel.ratio(csat, s.Window, 0)).Where(">", s.Points)
 	fall = sel.withMinCountInBoth(fall, csat, s.Window, s.Window, s.MinCount)

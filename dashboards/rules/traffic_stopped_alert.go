@@ -46,7 +46,7 @@ func (s NoTraffic) validate() error {
 // full severity only if traffic was roughly normal earlier today. Otherwise, and for small bots, it
 // has the next lower severity.
 func (sel selection) trafficStopped(s NoTraffic) {
-	t := trafficAlert{sel, s, collectors.MessagesOfUsers.Numerator}
+	t := trafficAlert{sel, s, collectors.UserMessageCount.Numerator}
 	t.addUrgent(s.BusyWindow, s.BusyAbove)
 	t.addUrgent(s.Window, s.Above)
 	t.s.Severity = lowerSeverity(s.Severity)

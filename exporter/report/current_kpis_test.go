@@ -28,7 +28,7 @@ func TestHeadlinesAndBotsAddUpTheChannels(t *testing.T) {
 	windows := []time.Duration{7 * 24 * time.Hour}
 	headlines, err := Headlines(set.Families(), now, windows)
 	require.NoError(t, err)
-	byBot, err := CurrentByBot(set.Families(), now, windows, collectors.Chats, collectors.UniqueUsers, collectors.AverageScore)
+	byBot, err := CurrentByBot(set.Families(), now, windows, collectors.Chats, collectors.UniqueUsers, collectors.AverageCSAT)
 	require.NoError(t, err)
 	byBot.Rows = slices.DeleteFunc(byBot.Rows, func(r Row) bool { return !r.primary || !isKnown(r.Value) })
 	golden.File(t, "testdata/current.txt", strings.ReplaceAll(render(t, headlines.CSV)+render(t, byBot.CSV), "\r", ""))

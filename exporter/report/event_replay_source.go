@@ -53,8 +53,8 @@ func (e *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	ctx, r.cancel = context.WithCancel(ctx)
 	defer r.cancel()
 	until, err := e.Run(ctx, r.set)
-	if r.books != nil && r.books.err() != nil {
-		return nil, r.books.err()
+	if r.evaluator != nil && r.evaluator.err() != nil {
+		return nil, r.evaluator.err()
 	}
 	if err != nil {
 		return nil, err
@@ -71,7 +71,7 @@ func (e *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 	r.finish()
 	r.result.First = time.Unix(0, r.first)
 	e.describeInput(r.set, until, r.result)
-	if err := r.books.evaluate(r.result); err != nil {
+	if err := r.evaluator.evaluate(r.result); err != nil {
 		return nil, err
 	}
 	return r.result, nil
@@ -80,35 +80,35 @@ func (e *Events) Read(ctx context.Context, q *Query) (*Result, error) {
 // replay is one pass over the events.
 type replay struct {
 	*Events
-	q      *Query
-	set    *collectors.Set
-	books  *books
-	result *Result
-	cancel context.CancelFunc // stops Run
-	first  int64              // time of the first event
-	end    int64              // stream time of the last message, once it is known
+	q         *Query
+	set       *collectors.Set
+	evaluator *evaluator
+	result    *Result
+	cancel    context.CancelFunc // stops Run
+	first     int64              // time of the first event
+	end       int64              // stream time of the last message, once it is known
 }
 
 // start is called before the first message is applied, which is when the start of the data becomes known.
 func (r *replay) start(first int64) {
-	r.q.adaptTo(Offer{
+	r.q.adaptTo(Capabilities{
 		Coverage:    []timetext.TimeRange{{From: time.Unix(0, first), To: time.Unix(0, math.MaxInt64)}},
 		CountsUsers: r.q.Period.From.Location().String() == r.Config.Session.Location.String(),
 	})
 	r.end = math.MaxInt64
-	r.books = newBooks(r.set.Families(), r.q, r.set.Clock)
-	for _, l := range r.books.ledgers {
+	r.evaluator = newEvaluator(r.set.Families(), r.q, r.set.Clock)
+	for _, l := range r.evaluator.ledgers {
 		l.startsIncluded = r.ChatLog != nil
 	}
-	r.books.snapshotUntil(first)
+	r.evaluator.snapshotUntil(first)
 	r.set.OnClock(r.advance)
 	r.set.OnFact(r.observe)
 }
 
 // advance is called before stream time advances.
 func (r *replay) advance(next int64) {
-	r.books.snapshotUntil(next)
-	if r.books.err() != nil {
+	r.evaluator.snapshotUntil(next)
+	if r.evaluator.err() != nil {
 		r.cancel()
 	}
 }
@@ -126,8 +126,8 @@ func (r *replay) observe(f *session.Fact) {
 	}
 	for _, v := range f.Visits {
 		bot, channel := r.set.PairLabels(f.Pair)
-		group := r.books.users.indexOf(history.Group{Cohort: v.Cohort, Bot: bot, Channel: channel, Device: v.Device, Browser: v.Browser})
-		r.books.users.add(group, v.Date, v.Previous, f.Clock, int64(v.Users))
+		group := r.evaluator.users.indexOf(history.Group{Cohort: v.Cohort, Bot: bot, Channel: channel, Device: v.Device, Browser: v.Browser})
+		r.evaluator.users.add(group, v.Date, v.Previous, f.Clock, int64(v.Users))
 	}
 	for _, b := range f.BadRatings {
 		bot, channel := r.set.PairLabels(b.Pair)
@@ -135,14 +135,14 @@ func (r *replay) observe(f *session.Fact) {
 		if r.ChatLog != nil {
 			at++ // see ledger.startsIncluded
 		}
-		r.books.addBadlyRated(Pair{bot, channel}, b.CameBack, at, int64(b.Chats))
+		r.evaluator.addBadlyRated(Pair{bot, channel}, b.CameBack, at, int64(b.Chats))
 	}
 }
 
 // finish takes the snapshots that are due after the last event.
 func (r *replay) finish() {
 	r.end = r.set.Clock()
-	ledgers := r.books.ledgers
+	ledgers := r.evaluator.ledgers
 	rest := make([][]snapshot, len(ledgers))
 	for i, l := range ledgers {
 		rest[i] = l.remainingSnapshots()

@@ -38,7 +38,7 @@ func BenchmarkHistoryReport(b *testing.B) {
 	cfg, now := collectors.Defaults(), time.Date(2027, 1, 4, 15, 7, 0, 0, time.UTC)
 	set := collectors.New(cfg)
 	recorder, size := history.NewRecorder(set, time.UTC), 0
-	h := &History{Settings: cfg.Session}
+	h := &HistorySource{Settings: cfg.Session}
 	store := func(files []history.File) {
 		for _, f := range files {
 			data, err := f.Read()

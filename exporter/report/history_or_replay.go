@@ -11,7 +11,7 @@ import (
 
 // NeedsReplay reports whether the stream gives a better report on p than the history does. That is the case if the history
 // is imprecise or incomplete, and the stream reaches back far enough. The function extent is called only if necessary.
-func (h *History) NeedsReplay(p Period, extent func() (stream.Extent, error)) bool {
+func (h *HistorySource) NeedsReplay(p Period, extent func() (stream.Extent, error)) bool {
 	bothPeriods := timetext.TimeRange{From: p.Previous(p.TimeRange).From, To: p.To}
 	endsBefore := func(t time.Time) bool { return !h.Live && !h.Reaches(t) }
 	hasGap := func() bool {
@@ -43,7 +43,7 @@ func lagTolerance(s timetext.TimeRange) time.Duration {
 }
 
 // IsInStream reports whether the stream still has the events that the history has recorded since the given time.
-func (h *History) IsInStream(since time.Time, e stream.Extent) bool {
+func (h *HistorySource) IsInStream(since time.Time, e stream.Extent) bool {
 	if e.Messages == 0 {
 		return false
 	}
@@ -52,12 +52,12 @@ func (h *History) IsInStream(since time.Time, e stream.Extent) bool {
 }
 
 // Reaches reports whether the history continues up to t.
-func (h *History) Reaches(t time.Time) bool {
+func (h *HistorySource) Reaches(t time.Time) bool {
 	return slices.ContainsFunc(h.Files, func(f history.File) bool { return f.To >= boundaryAt(t) })
 }
 
 // isInZone reports whether all days of s were recorded in the time zone of s.
-func (h *History) isInZone(s timetext.TimeRange) bool {
+func (h *HistorySource) isInZone(s timetext.TimeRange) bool {
 	return !slices.ContainsFunc(h.Files, func(f history.File) bool {
 		return f.Overlaps(streamRange(s)) && !f.InZone(s.From.Location())
 	})

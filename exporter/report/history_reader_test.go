@@ -19,18 +19,18 @@ import (
 )
 
 // decemberHistory returns a history with a message every six hours from 7 to 11 December. The last file is 11 December.
-func decemberHistory() *History {
+func decemberHistory() *HistorySource {
 	cfg := collectors.Defaults()
 	set := collectors.New(cfg)
 	recorder := history.NewRecorder(set, time.UTC)
 	for day := 7.125; day < 12; day += 0.25 {
 		sendMessage(set, inDecember(day), "shop", fmt.Sprint(day))
 	}
-	return &History{Files: recorder.Unstored(inDecember(12).UnixNano()), Settings: cfg.Session}
+	return &HistorySource{Files: recorder.Unstored(inDecember(12).UnixNano()), Settings: cfg.Session}
 }
 
 func TestHistoryKnowsItsExtent(t *testing.T) {
-	h := History{Files: []history.File{{Label: history.Label{Range: streamRange(decemberRange(8, 9))}}}}
+	h := HistorySource{Files: []history.File{{Label: history.Label{Range: streamRange(decemberRange(8, 9))}}}}
 	assert.True(t, h.Reaches(inDecember(9)))
 	assert.False(t, h.Reaches(inDecember(9).Add(1)))
 	startsAt := func(from time.Time) stream.Extent { return stream.Extent{From: from, Messages: 1} }
@@ -67,7 +67,7 @@ func TestUnreadableFileAtEitherEndIsAGap(t *testing.T) {
 	assert.Equal(t, want, r.page(nil).Warnings)
 	assert.Equal(t, "12,", valueOf(t, r, "Messages"))
 	for _, files := range [][]history.File{nil, h.Files[:1]} {
-		_, err := Make(t.Context(), &History{Files: files}, o)
+		_, err := Make(t.Context(), &HistorySource{Files: files}, o)
 		assert.ErrorIs(t, err, ErrNoEvents)
 	}
 }
@@ -113,7 +113,7 @@ func TestSourcesReturnTheirErrors(t *testing.T) {
 func weekReader() *historyReader {
 	q := &Query{Period: decemberRange(14, 21), Summary: &Query{}, Releases: releaseCount(collectors.Catalog())}
 	q.Events = eventsQuery(q.Period)
-	return newHistoryReader(&History{}, q)
+	return newHistoryReader(&HistorySource{}, q)
 }
 
 func TestHistoryWarnsOfTheRejectedEventsOfThePeriod(t *testing.T) {

@@ -11,9 +11,9 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// History is a Source that reads the history that the exporter records. Its cost depends on the number of days
+// HistorySource is a Source that reads the history that the exporter records. Its cost depends on the number of days
 // and series, but not on the number of events.
-type History struct {
+type HistorySource struct {
 	Files    []history.File // in any order
 	Settings session.Config // the exporter's current settings
 	Warnings []string       // for Report.Warnings
@@ -28,12 +28,12 @@ type History struct {
 }
 
 // Read implements Source.
-func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
+func (h *HistorySource) Read(ctx context.Context, q *Query) (*Result, error) {
 	files := history.Select(h.Files)
 	if len(files) == 0 {
 		return nil, ErrNoEvents
 	}
-	q.adaptTo(Offer{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: true})
+	q.adaptTo(Capabilities{Coverage: coverageOf(files), Resolution: history.Resolution, CountsUsers: true})
 	r := newHistoryReader(h, q)
 	r.start = files[0].From
 	// Later days can still have visits and ratings that belong to the period. The newest day has all bots and channels.
@@ -45,7 +45,7 @@ func (h *History) Read(ctx context.Context, q *Query) (*Result, error) {
 		if !isNeeded || r.readFile(f) {
 			intact = append(intact, f)
 		}
-		if err := cmp.Or(ctx.Err(), r.books.err()); err != nil {
+		if err := cmp.Or(ctx.Err(), r.evaluator.err()); err != nil {
 			return nil, err
 		}
 	}

@@ -19,13 +19,13 @@ import (
 )
 
 // historyOf records the events of a source.
-func historyOf(t testing.TB, from *Events) *History {
+func historyOf(t testing.TB, from *Events) *HistorySource {
 	t.Helper()
 	set := collectors.New(from.Config)
 	recorder := history.NewRecorder(set, from.Config.Session.Location)
 	until, err := from.Run(t.Context(), set)
 	require.NoError(t, err)
-	return &History{Files: recorder.Unstored(until.UnixNano()), Settings: from.Config.Session}
+	return &HistorySource{Files: recorder.Unstored(until.UnixNano()), Settings: from.Config.Session}
 }
 
 // recorded returns a source that applies the same events as from, but that generates them only once.
@@ -126,27 +126,27 @@ func TestHistoryLeavesOutBadlyRatedChats(t *testing.T) {
 
 var endOfSimulation = time.Date(2026, 4, 5, 0, 0, 0, 0, time.UTC)
 
-var sharedHistory *History
+var sharedHistory *HistorySource
 
 // simulatedHistory returns the history of the 16 days before endOfSimulation. The caller may replace its files.
-func simulatedHistory(t *testing.T) *History {
+func simulatedHistory(t *testing.T) *HistorySource {
 	t.Helper()
 	if sharedHistory == nil {
 		sharedHistory = historyOf(t, simulated(16, 2, nil))
 	}
-	return &History{Files: slices.Clone(sharedHistory.Files), Settings: sharedHistory.Settings}
+	return &HistorySource{Files: slices.Clone(sharedHistory.Files), Settings: sharedHistory.Settings}
 }
 
 func TestHistoryNamesMissingDays(t *testing.T) {
-	for name, spoil := range map[string]func(h *History, day int){
-		"deleted": func(h *History, day int) { h.Files = slices.Delete(h.Files, day, day+1) },
-		"damaged": func(h *History, day int) {
+	for name, spoil := range map[string]func(h *HistorySource, day int){
+		"deleted": func(h *HistorySource, day int) { h.Files = slices.Delete(h.Files, day, day+1) },
+		"damaged": func(h *HistorySource, day int) {
 			data, _ := h.Files[day].Read()
 			data = bytes.Clone(data)
 			data[len(data)/2]++
 			h.Files[day] = history.InMemory(h.Files[day].Label, data)
 		},
-		"unreadable": func(h *History, day int) {
+		"unreadable": func(h *HistorySource, day int) {
 			h.Files[day].Read = func() ([]byte, error) { return nil, errors.New("I/O error") }
 		},
 	} {
@@ -254,7 +254,7 @@ func TestHistoryFromAnExpiredStreamOmitsOnlyWhatIsWrong(t *testing.T) {
 	recorder.StartsLate(first.UnixNano())
 	_, err := events.Run(t.Context(), set)
 	require.NoError(t, err)
-	h := &History{Files: recorder.Unstored(endOfSimulation.UnixNano()), Settings: events.Config.Session}
+	h := &HistorySource{Files: recorder.Unstored(endOfSimulation.UnixNano()), Settings: events.Config.Session}
 
 	early := mustMake(t, h, Options{Period: periodOf(t, "2026-03-22", "2026-03-23", endOfSimulation)})
 	require.Equal(t, ",", valueOf(t, early, "New users (in period)"))

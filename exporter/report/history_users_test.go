@@ -34,7 +34,7 @@ func sendDaily(set *collectors.Set, bot string, first, last int) {
 func reportFromRecorder(t *testing.T, recorder *history.Recorder, cfg collectors.Config, from, to string) *Report {
 	t.Helper()
 	now := inJune(30).In(cfg.Session.Location)
-	h := &History{Files: recorder.Unstored(now.UnixNano()), Settings: cfg.Session}
+	h := &HistorySource{Files: recorder.Unstored(now.UnixNano()), Settings: cfg.Session}
 	return mustMake(t, h, Options{Period: periodOf(t, from, to, now)})
 }
 

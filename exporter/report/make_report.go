@@ -65,7 +65,7 @@ func Make(ctx context.Context, source Source, o Options) (*Report, error) {
 	p := newPlan(o)
 	b := &p.main
 	for {
-		p.build(Offer{})
+		p.build(Capabilities{})
 		var err error
 		if b.result, err = source.Read(ctx, &b.query); err != nil {
 			return nil, err
@@ -143,18 +143,18 @@ func newPlan(o Options) *plan {
 	return p
 }
 
-// build sets the queries for a source with the given offer.
-func (p *plan) build(offer Offer) {
+// build sets the queries for a source with the given capabilities.
+func (p *plan) build(source Capabilities) {
 	o := p.options
 	b := &p.main
-	o.Period = o.Period.suitedTo(offer)
+	o.Period = o.Period.adjustedTo(source)
 	b.rounded = !o.Period.From.Equal(p.options.Period.From) || !o.Period.To.Equal(p.options.Period.To)
-	if offer.Resolution != 0 && o.ChartStep == fiveMinutes {
+	if source.Resolution != 0 && o.ChartStep == fiveMinutes {
 		o.ChartStep = quarterHour
 	}
 	p.shown = b.catalog
 	p.periodUsers = nil
-	if offer.CountsUsers && isMidnight(o.Period.From) {
+	if source.CountsUsers && isMidnight(o.Period.From) {
 		p.shown = withPeriodUsers(b.catalog)
 		p.periodUsers = onlyPeriodUsers(withPeriodUsers(slices.Concat(b.catalog, p.columns)))
 	}
@@ -165,7 +165,7 @@ func (p *plan) build(offer Offer) {
 	o.By = nil
 	p.tables.buildTableQuery(o, p.shown)
 	o.By = p.perBot.By
-	p.buildSummaryQueries(o, offer)
+	p.buildSummaryQueries(o, source)
 	b.query.Tables = &p.tables.query
 	b.query.Summary = &p.perBot.query
 	b.query.Events = eventsQuery(b.query.Period)
@@ -174,9 +174,9 @@ func (p *plan) build(offer Offer) {
 }
 
 // buildSummaryQueries requests the KPIs of each bot over time, even for a report without charts.
-func (p *plan) buildSummaryQueries(o Options, offer Offer) {
+func (p *plan) buildSummaryQueries(o Options, source Capabilities) {
 	step := cmp.Or(o.ChartStep, o.Charted().ChartStep)
-	if offer.Resolution != 0 && step == fiveMinutes {
+	if source.Resolution != 0 && step == fiveMinutes {
 		step = quarterHour
 	}
 	o.ChartStep = ""

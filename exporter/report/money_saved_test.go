@@ -156,7 +156,7 @@ func TestMoneySavedNamesTheConfiguredRecontactWindow(t *testing.T) {
 }
 
 func TestBadRatingsCountInTheirSpanAndFilter(t *testing.T) {
-	b := newBooks(nil, &Query{Filter: Pair{"shop", "web"}, Summary: &Query{BadlyRated: true, Spans: decemberRanges(1, 2, 2, 3)}}, nil)
+	b := newEvaluator(nil, &Query{Filter: Pair{"shop", "web"}, Summary: &Query{BadlyRated: true, Spans: decemberRanges(1, 2, 2, 3)}}, nil)
 	for day, chats := range map[float64]int64{1: 1, 1.5: 2, 2: 4, 2.5: -8, 3: 16, 3.5: 32} {
 		for _, p := range []Pair{{"shop", "web"}, {"shop", "voice"}, {"bank", "web"}} {
 			b.addBadlyRated(p, false, inDecember(day).UnixNano(), chats)

@@ -35,8 +35,8 @@ func (b *pageBuilder) highlights() []highlight {
 		return nil
 	}
 	list := []highlight{
-		b.largestItem("Top device", collectors.UsersOfDevices.Name, "user", "users"),
-		b.largestItem("Top browser", collectors.UsersOfBrowsers.Name, "user", "users"),
+		b.largestItem("Top device", collectors.UsersByDevice.Name, "user", "users"),
+		b.largestItem("Top browser", collectors.UsersByBrowser.Name, "user", "users"),
 		b.busiestHour(),
 		b.largestItem("Top topic", "Chats by topic", "chat", "chats"), // spelled out, so that this package compiles without the topics module
 		b.largestItem("Most clicked button", collectors.ClicksByElement.Name, "click", "clicks"),

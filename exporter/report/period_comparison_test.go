@@ -206,7 +206,7 @@ func TestSameWeekdayIsNotComparedIfItsEventsAreLost(t *testing.T) {
 	tuesday := PeriodOf(inDecember(15), inDecember(15), time.UTC)
 	coverage := decemberRanges(1, 8.25, 8.75, 30)
 	for resolution, want := range map[time.Duration]timetext.TimeRange{0: decemberRange(8, 9), time.Hour: decemberRange(14, 15)} {
-		p := tuesday.suitedTo(Offer{Coverage: coverage, Resolution: resolution})
+		p := tuesday.adjustedTo(Capabilities{Coverage: coverage, Resolution: resolution})
 		require.Equal(t, want, p.Previous(p.TimeRange), resolution)
 	}
 }

@@ -61,13 +61,13 @@ func (p Period) shiftBack(t time.Time) time.Time {
 	return end
 }
 
-// suitedTo returns the period for a source with the given offer. If the source lacks the same weekdays of the
+// adjustedTo returns the period for a source with the given capabilities. If the source lacks the same weekdays of the
 // week before, the period is compared with the days right before it.
-func (p Period) suitedTo(offer Offer) Period {
-	if offer.Resolution != 0 {
-		p = p.roundedTo(offer.Resolution, offer.Coverage[len(offer.Coverage)-1].To)
+func (p Period) adjustedTo(source Capabilities) Period {
+	if source.Resolution != 0 {
+		p = p.roundedTo(source.Resolution, source.Coverage[len(source.Coverage)-1].To)
 	}
-	data := Result{Coverage: offer.Coverage, fromHistory: offer.Resolution != 0}
+	data := Result{Coverage: source.Coverage, fromHistory: source.Resolution != 0}
 	p.afterPrevious = false // so that Previous returns the same weekdays
 	_, lacksWeekdays := data.gap(p.Previous(p.TimeRange))
 	p.afterPrevious = lacksWeekdays

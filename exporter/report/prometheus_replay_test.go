@@ -154,7 +154,7 @@ type recordingSource struct {
 
 func (s recordingSource) Read(ctx context.Context, q *Query) (*Result, error) {
 	adapt := q.adapt
-	q.adapt = func(Offer) { adapt(Offer{Coverage: s.server.scraped}) } // Prometheus cannot count the users of a period
+	q.adapt = func(Capabilities) { adapt(Capabilities{Coverage: s.server.scraped}) } // Prometheus cannot count the users of a period
 	a, err := s.Source.Read(ctx, q)
 	if err == nil {
 		s.server.record(q, a)

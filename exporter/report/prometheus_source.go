@@ -53,7 +53,7 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 		}
 		return nil, err
 	}
-	q.adaptTo(Offer{Coverage: result.Coverage})
+	q.adaptTo(Capabilities{Coverage: result.Coverage})
 	if _, early := q.earlyEnd(result); early || result.checkCoverage(q.Period) != nil {
 		return result, nil
 	}

@@ -35,11 +35,11 @@ type Query struct {
 	Releases   collectors.Count // counts releases; if it is not empty, the source should set Result.Releases
 	BadlyRated bool             // whether the source should set Result.BadlyRated, if it can
 
-	adapt func(Offer) // see adaptTo
+	adapt func(Capabilities) // see adaptTo
 }
 
-// Offer describes what a Source can provide.
-type Offer struct {
+// Capabilities describes what a Source can provide.
+type Capabilities struct {
 	Coverage []timetext.TimeRange // as in Result
 	// Resolution is the time at whose multiples a span must start and end. It is 0 if any time will do.
 	Resolution time.Duration
@@ -50,9 +50,9 @@ type Offer struct {
 
 // adaptTo changes the spans and the KPIs of the query to suit a source. The source calls it as soon as it knows
 // where its data starts, because not every source can be read twice.
-func (q *Query) adaptTo(offer Offer) {
+func (q *Query) adaptTo(source Capabilities) {
 	if q.adapt != nil {
-		q.adapt(offer)
+		q.adapt(source)
 	}
 }
 
@@ -106,12 +106,12 @@ type Result struct {
 	About, Warnings []string                         // a description of the input and the warnings about it, as plain text
 	file            *fileInput                       // nil unless the events come from a file
 	expired         *expiry                          // nil unless the events come from a stream that has lost its oldest events
-	fromHistory     bool                             // the source is a History, in which the data of a gap in Coverage is lost
+	fromHistory     bool                             // the source is a HistorySource, in which the data of a gap in Coverage is lost
 	stalls          history.Stalls                   // the times at which events were not counted, because the NATS clock had been ahead
 	userRetention   time.Duration                    // how long inactive users are remembered; 0 if unknown
 	usersForgotten  time.Time                        // when the exporter last forgot its users; zero if that is unknown
 	otherZoneUntil  time.Time                        // the end of the last day that was recorded in another time zone; zero if none was
-	windows         recordedWindows                  // nil unless the source is a History
+	windows         recordedWindows                  // nil unless the source is a HistorySource
 	firing          map[alertID][]timetext.TimeRange // when each of the Alerts fired
 	parts           partReader                       // nil if the source cannot answer Query.Parts
 	values          kpiValues

@@ -17,7 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 )
 
-func uniqueUsers(t *testing.T, h *History, first, last int) int {
+func uniqueUsers(t *testing.T, h *HistorySource, first, last int) int {
 	t.Helper()
 	r, err := Make(t.Context(), h, Options{Period: PeriodOf(inJune(first), inJune(last), time.UTC)})
 	if noData := (*NoDataError)(nil); errors.As(err, &noData) {
@@ -29,7 +29,7 @@ func uniqueUsers(t *testing.T, h *History, first, last int) int {
 
 // randomVisits returns the history of the first days of June, and the users of each day. A user's device becomes known at
 // a random visit.
-func randomVisits(random *rand.Rand, days int) (h *History, users [][]string) {
+func randomVisits(random *rand.Rand, days int) (h *HistorySource, users [][]string) {
 	cfg := collectors.Defaults()
 	set := collectors.New(cfg)
 	recorder := history.NewRecorder(set, time.UTC)
@@ -45,7 +45,7 @@ func randomVisits(random *rand.Rand, days int) (h *History, users [][]string) {
 			set.Apply(inJune(day).UnixNano(), &e, nil)
 		}
 	}
-	return &History{Files: recorder.Unstored(inJune(days + 1).UnixNano()), Settings: cfg.Session}, users
+	return &HistorySource{Files: recorder.Unstored(inJune(days + 1).UnixNano()), Settings: cfg.Session}, users
 }
 
 func TestLongerPeriodNeverHasFewerUsers(t *testing.T) {
@@ -94,7 +94,7 @@ func TestRegularUsersCountOnceDespiteMissingDays(t *testing.T) {
 	recorder := history.NewRecorder(set, time.UTC)
 	sendDaily(set, "shop", 11, 20)
 	files := recorder.Unstored(inJune(21).UnixNano())
-	h := &History{Files: slices.Delete(files, 4, 6), Settings: cfg.Session}
+	h := &HistorySource{Files: slices.Delete(files, 4, 6), Settings: cfg.Session}
 	for _, first := range []int{1, 10, 11, 14} {
 		require.Equal(t, 10, uniqueUsers(t, h, first, 20), "from %d June", first)
 	}

@@ -23,17 +23,17 @@ import (
 )
 
 func TestEveryFormatHasEveryWarning(t *testing.T) {
-	for want, change := range map[string]func(*History, *Options){
-		"history starts on":                func(h *History, _ *Options) { h.Files = h.Files[3:] },
-		"were shortened":                   func(_ *History, o *Options) { o.Period = PeriodOf(inDecember(11), inDecember(12), time.UTC) },
-		"end of the period is missing":     func(h *History, _ *Options) { h.Files = h.Files[:3] },
-		"totals for that time are too low": func(h *History, _ *Options) { h.Files = slices.Delete(h.Files, 2, 3) },
-		"cannot be read":                   func(h *History, _ *Options) { h.Files[2] = history.InMemory(h.Files[2].Label, nil) },
-		"From the <caller>":                func(h *History, _ *Options) { h.Warnings = []string{"From the <caller>."} },
-		"only partition 1/2":               func(_ *History, o *Options) { o.Partition = partition.Partition{Index: 1, Count: 2} },
-		"did not include 2d":               func(_ *History, o *Options) { o.Windows = []time.Duration{48 * time.Hour} },
-		"was rounded":                      func(_ *History, o *Options) { o.Period = periodOf(t, "2026-12-09 09:10", "2026-12-09", pageNow) },
-		"another time zone": func(_ *History, o *Options) {
+	for want, change := range map[string]func(*HistorySource, *Options){
+		"history starts on":                func(h *HistorySource, _ *Options) { h.Files = h.Files[3:] },
+		"were shortened":                   func(_ *HistorySource, o *Options) { o.Period = PeriodOf(inDecember(11), inDecember(12), time.UTC) },
+		"end of the period is missing":     func(h *HistorySource, _ *Options) { h.Files = h.Files[:3] },
+		"totals for that time are too low": func(h *HistorySource, _ *Options) { h.Files = slices.Delete(h.Files, 2, 3) },
+		"cannot be read":                   func(h *HistorySource, _ *Options) { h.Files[2] = history.InMemory(h.Files[2].Label, nil) },
+		"From the <caller>":                func(h *HistorySource, _ *Options) { h.Warnings = []string{"From the <caller>."} },
+		"only partition 1/2":               func(_ *HistorySource, o *Options) { o.Partition = partition.Partition{Index: 1, Count: 2} },
+		"did not include 2d":               func(_ *HistorySource, o *Options) { o.Windows = []time.Duration{48 * time.Hour} },
+		"was rounded":                      func(_ *HistorySource, o *Options) { o.Period = periodOf(t, "2026-12-09 09:10", "2026-12-09", pageNow) },
+		"another time zone": func(_ *HistorySource, o *Options) {
 			o.Period = PeriodOf(inDecember(9), inDecember(9), time.FixedZone("", 3600))
 		},
 	} {

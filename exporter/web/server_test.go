@@ -105,7 +105,7 @@ func TestKPIsAreServedWhileStreamIsDown(t *testing.T) {
 	for _, path := range []string{"/kpis.csv", "/kpis.json"} {
 		status, _, page := r.get(path)
 		require.Equal(t, http.StatusOK, status, page)
-		require.Contains(t, page, collectors.MessagesOfUsers.Key())
+		require.Contains(t, page, collectors.UserMessageCount.Key())
 	}
 }
 

@@ -30,7 +30,7 @@ var statusPageTemplate = template.Must(template.New("status").Funcs(template.Fun
 	"formatValue": report.FormatValue,
 	"count":       func(v float64) string { return report.FormatValue(collectors.Chats.Unit, v) },
 	"percent":     func(v float64) string { return report.FormatValue(collectors.Containment.Unit, v) },
-	"score":       func(v float64) string { return report.FormatValue(collectors.AverageScore.Unit, v) },
+	"score":       func(v float64) string { return report.FormatValue(collectors.AverageCSAT.Unit, v) },
 	"ago":         formatAgo,
 }).Parse(statusPageHTML))
 

@@ -40,7 +40,7 @@ const handoverRate = "Chat handover rate"
 // newBotTable lists the bots that have problems first, and then the bots with the most chats.
 func newBotTable(families []metric.Family, problems map[string][]string, services []tracesummary.Report, now time.Time,
 	windows []time.Duration) (botTable, error) {
-	kpis := []collectors.KPI{collectors.Chats, collectors.UniqueUsers, collectors.Containment, collectors.AverageScore}
+	kpis := []collectors.KPI{collectors.Chats, collectors.UniqueUsers, collectors.Containment, collectors.AverageCSAT}
 	for _, m := range collectors.Catalog() {
 		if i := slices.IndexFunc(m.KPIs, func(k collectors.KPI) bool { return k.Name == handoverRate }); i >= 0 {
 			kpis = append(kpis, m.KPIs[i])
@@ -71,7 +71,7 @@ func newBotTable(families []metric.Family, problems map[string][]string, service
 			row(r.Group[0]).Containment = r.Value
 		case handoverRate:
 			row(r.Group[0]).HandoverRate = r.Value
-		case collectors.AverageScore.Name:
+		case collectors.AverageCSAT.Name:
 			row(r.Group[0]).CSAT = r.Value
 		default:
 			if window, ok := strings.CutPrefix(r.KPI, collectors.UniqueUsers.Name+" "); ok && strings.HasPrefix(window, "(") {

@@ -159,7 +159,7 @@ type backfiller struct {
 // such as at TSDB block boundaries. In a dry run, run prints the byte count that the callback has
 // added to size.
 func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, size *byteCounter,
-	write func(*backfill.History) error) error {
+	write func(*backfill.Recording) error) error {
 	set := collectors.New(b.cfg.KPIs)
 	set.Restrict(b.bot, b.channel)
 	recorder, counting := backfill.Record(ctx, set, b.timeRange, align, dir)
@@ -179,7 +179,7 @@ func (b *backfiller) run(ctx context.Context, align time.Duration, dir string, s
 	if b.end.IsZero() {
 		b.end = time.Unix(0, set.Clock())
 	}
-	h, err := recorder.History(read.until)
+	h, err := recorder.Finish(read.until)
 	if err != nil {
 		return err
 	}
@@ -213,11 +213,11 @@ func (b *backfiller) continuesAfterLastEvent() bool {
 // prepareWrite logs how much will be written, and fails if the disk that holds dir has too little
 // free space. The bytes argument is the expected output size, or 0 if it is unknown. In a dry run,
 // prepareWrite does nothing, because the totals are printed at the end.
-func (b *backfiller) prepareWrite(h *backfill.History, bytes int64, dir string) error {
+func (b *backfiller) prepareWrite(rec *backfill.Recording, bytes int64, dir string) error {
 	if b.dryRun {
 		return nil
 	}
-	extent := []any{"samples", h.Samples, "series", h.Series, "steps", h.Steps}
+	extent := []any{"samples", rec.Samples, "series", rec.Series, "steps", rec.Steps}
 	if bytes > 0 {
 		extent = append(extent, "size", megabytes(bytes))
 	}

@@ -42,12 +42,12 @@ func (b *backfiller) toRemote(ctx context.Context, url string, client *http.Clie
 	if err != nil {
 		return fmt.Errorf("invalid --output: %w", err)
 	}
-	return b.run(ctx, backfill.RemoteRange, "", &size, func(h *backfill.History) error {
-		b.warnAboutOverlap(h)
-		if err := b.prepareWrite(h, 0, ""); err != nil {
+	return b.run(ctx, backfill.RemoteRange, "", &size, func(rec *backfill.Recording) error {
+		b.warnAboutOverlap(rec)
+		if err := b.prepareWrite(rec, 0, ""); err != nil {
 			return err
 		}
-		return target.Write(ctx, h)
+		return target.Write(ctx, rec)
 	})
 }
 
@@ -82,18 +82,18 @@ func (b *backfiller) toBlocks(ctx context.Context, dir string) error {
 		b.timeRange.Until = settled
 	}
 	more := false
-	err = b.run(ctx, backfill.BlockRange, to, &size, func(h *backfill.History) error {
-		if h.Samples == 0 {
+	err = b.run(ctx, backfill.BlockRange, to, &size, func(rec *backfill.Recording) error {
+		if rec.Samples == 0 {
 			return nil
 		}
-		more, err = h.Reconcile(ctx, dir, b.labels, b.timeRange.Until, b.onlyMissing)
-		if err == nil && h.Samples > 0 {
-			err = b.prepareWrite(h, target.Size(h), dir)
+		more, err = rec.Reconcile(ctx, dir, b.labels, b.timeRange.Until, b.onlyMissing)
+		if err == nil && rec.Samples > 0 {
+			err = b.prepareWrite(rec, target.Size(rec), dir)
 		}
 		if err != nil {
 			return err
 		}
-		return target.Write(ctx, h)
+		return target.Write(ctx, rec)
 	})
 	if err != nil {
 		return err
@@ -130,12 +130,12 @@ func (b *backfiller) toFile(ctx context.Context, name string) error {
 		dir = outputfile.Dir(name)
 	}
 	write := func(w io.Writer) error {
-		return b.run(ctx, 0, dir, &size, func(h *backfill.History) error {
-			b.warnAboutOverlap(h)
-			text := backfill.NewOpenMetrics(h, b.labels)
+		return b.run(ctx, 0, dir, &size, func(rec *backfill.Recording) error {
+			b.warnAboutOverlap(rec)
+			text := backfill.NewOpenMetrics(rec, b.labels)
 			bytes, err := text.Size(ctx)
 			if err == nil {
-				err = b.prepareWrite(h, bytes/max(1, compressionRatio[filepath.Ext(name)]), dir)
+				err = b.prepareWrite(rec, bytes/max(1, compressionRatio[filepath.Ext(name)]), dir)
 			}
 			if err != nil {
 				return err
@@ -155,8 +155,8 @@ func (b *backfiller) toFile(ctx context.Context, name string) error {
 // warnAboutOverlap asks the user to check that Prometheus has not already scraped the backfilled
 // series. It is used for remote write and OpenMetrics output, where backfill cannot see the
 // existing samples and check for itself.
-func (b *backfiller) warnAboutOverlap(h *backfill.History) {
-	if b.dryRun || h.Samples == 0 {
+func (b *backfiller) warnAboutOverlap(rec *backfill.Recording) {
+	if b.dryRun || rec.Samples == 0 {
 		return
 	}
 	selector := ""

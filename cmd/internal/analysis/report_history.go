@@ -19,7 +19,7 @@ import (
 
 // historySource returns the history of the exporter with the given data directory, if the report should read it instead of
 // the stream. Otherwise, it returns nil. If the report covers that exporter's stream, historySource sets o.Partition.
-func (in *eventInput) historySource(ctx context.Context, storagePath string, o *report.Options) *report.History {
+func (in *eventInput) historySource(ctx context.Context, storagePath string, o *report.Options) *report.HistorySource {
 	const skipped = "reading the stream instead of the exporter's history"
 	if storagePath == "" || in.file != nil {
 		return nil
@@ -46,7 +46,7 @@ func (in *eventInput) historySource(ctx context.Context, storagePath string, o *
 		return nil
 	}
 
-	source := &report.History{Files: stored.Files, Settings: in.cfg.KPIs.Session, MissedUntil: stored.MissedUntil}
+	source := &report.HistorySource{Files: stored.Files, Settings: in.cfg.KPIs.Session, MissedUntil: stored.MissedUntil}
 	source.OnDamage = func(l history.Label, err error) {
 		in.log.Warn("failed to read report history", "path", storage.HistoryPath(dir, l), "err", err)
 	}

@@ -107,7 +107,7 @@ func waitForEngineAndFill(ctx context.Context, current func() engine.Status, fil
 }
 
 // source returns the history up to now.
-func (h *historyReports) source() (*report.History, error) {
+func (h *historyReports) source() (*report.HistorySource, error) {
 	// The engine is asked first, because a day leaves the engine only after it has been stored.
 	now := time.Now()
 	unstored, status := h.engine.UnstoredHistory(now)
@@ -115,7 +115,7 @@ func (h *historyReports) source() (*report.History, error) {
 	if err != nil {
 		return nil, err
 	}
-	source := &report.History{
+	source := &report.HistorySource{
 		Files: history.JoinUntil(stored, unstored, now), Settings: h.engine.ConfiguredSettings().KPIs.Session,
 		Live: status.Phase == engine.PhaseLive, MissedUntil: h.engine.HistoryMissedUntil(),
 	}

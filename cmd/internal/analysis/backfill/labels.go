@@ -119,7 +119,7 @@ func mergeLabels(constant map[string]string, given []Label) ([]Label, error) {
 // has one part. A histogram has one part per bucket, plus its sum and its count.
 type part struct{ name, bound string }
 
-// partsOf returns the parts of a metric, in the order in which a segment stores their values.
+// partsOf returns the parts of a metric, in the order in which a window stores their values.
 func partsOf(d *metric.Def) []part {
 	if d.Type != metric.TypeHistogram {
 		return []part{{name: d.Name}}

@@ -33,7 +33,7 @@ func TestWritersLeakNoFilesOrGoroutines(t *testing.T) {
 		recorder, _ := Record(t.Context(), set, Range{Step: time.Minute}, time.Hour, temporary)
 		defer recorder.Close()
 		applySimulated(set, 20, time.Minute, nil)
-		h, err := recorder.History(time.Time{})
+		h, err := recorder.Finish(time.Time{})
 		require.NoError(t, err)
 		require.NoError(t, NewOpenMetrics(h, nil).Write(t.Context(), io.Discard))
 		require.ErrorIs(t, NewOpenMetrics(h, nil).Write(canceled, io.Discard), context.Canceled)

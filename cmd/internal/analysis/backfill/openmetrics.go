@@ -15,15 +15,15 @@ import (
 
 // OpenMetrics writes a history as OpenMetrics text, with a timestamp on each sample.
 type OpenMetrics struct {
-	history *History
-	labels  []Label
-	times   [][]byte // formatted timestamp of each step, including the newline
+	recording *Recording
+	labels    []Label
+	times     [][]byte // formatted timestamp of each step, including the newline
 }
 
-// NewOpenMetrics returns a writer for h that adds labels to every series.
-func NewOpenMetrics(h *History, labels []Label) *OpenMetrics {
-	o := &OpenMetrics{history: h, labels: labels}
-	for _, at := range h.stepTimes() {
+// NewOpenMetrics returns a writer for rec that adds labels to every series.
+func NewOpenMetrics(rec *Recording, labels []Label) *OpenMetrics {
+	o := &OpenMetrics{recording: rec, labels: labels}
+	for _, at := range rec.stepTimes() {
 		o.times = append(o.times, append(strconv.AppendInt(nil, at/1000, 10), '\n'))
 	}
 	return o
@@ -62,7 +62,7 @@ func (n *byteCounter) samples(lines []sampleLine, times [][]byte) error {
 
 // Write writes the history to the given writer.
 func (o *OpenMetrics) Write(ctx context.Context, to io.Writer) error {
-	w := &textWriter{bufio.NewWriterSize(to, 1<<20), o.history}
+	w := &textWriter{bufio.NewWriterSize(to, 1<<20), o.recording}
 	if err := o.render(ctx, w); err != nil {
 		return err
 	}
@@ -71,7 +71,7 @@ func (o *OpenMetrics) Write(ctx context.Context, to io.Writer) error {
 
 type textWriter struct {
 	*bufio.Writer
-	history *History
+	recording *Recording
 }
 
 func (w *textWriter) samples(lines []sampleLine, times [][]byte) error {
@@ -84,12 +84,12 @@ func (w *textWriter) samples(lines []sampleLine, times [][]byte) error {
 			return err
 		}
 	}
-	w.history.samplesRead.Add(int64(len(lines) * len(times)))
+	w.recording.samplesRead.Add(int64(len(lines) * len(times)))
 	return nil
 }
 
 func (o *OpenMetrics) render(ctx context.Context, to textSink) error {
-	families := o.history.families
+	families := o.recording.families
 	order := make([]int, len(families))
 	for i := range order {
 		order[i] = i
@@ -107,10 +107,10 @@ func (o *OpenMetrics) render(ctx context.Context, to textSink) error {
 	return err
 }
 
-// renderFamily renders family i across all segments, because OpenMetrics requires the samples of a
+// renderFamily renders family i across all windows, because OpenMetrics requires the samples of a
 // series to be contiguous.
 func (o *OpenMetrics) renderFamily(ctx context.Context, i int, to textSink) error {
-	reader := o.history.newFamilyReader(i)
+	reader := o.recording.newFamilyReader(i)
 	name := reader.Def.Name
 	if reader.Def.Type == metric.TypeCounter {
 		name = strings.TrimSuffix(name, "_total")

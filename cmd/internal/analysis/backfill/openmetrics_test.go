@@ -90,7 +90,7 @@ func requireSameSamples(t *testing.T, want, have map[string]float64) {
 }
 
 // At each step, the OpenMetrics output must contain what a scrape at that time would have returned,
-// however the history is split into segments. It must also contain a zero for each counter and
+// however the history is split into windows. It must also contain a zero for each counter and
 // histogram that starts at the next step.
 func TestOpenMetricsEqualsScrapes(t *testing.T) {
 	testutil.Slow(t)
@@ -129,7 +129,7 @@ func TestOpenMetricsEqualsScrapes(t *testing.T) {
 }
 
 // openMetricsText renders h and checks that Size predicted the length of the output.
-func openMetricsText(t *testing.T, h *History, labels []Label) string {
+func openMetricsText(t *testing.T, h *Recording, labels []Label) string {
 	t.Helper()
 	var file bytes.Buffer
 	o := NewOpenMetrics(h, labels)

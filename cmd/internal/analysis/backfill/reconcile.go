@@ -32,12 +32,12 @@ const lookback = 5 * 60 * 1000
 // samples in Prometheus begin.
 //
 // The boolean result reports whether Prometheus also lacks samples after the cutoff.
-func (h *History) Reconcile(ctx context.Context, dir string, target []Label, until time.Time, onlyMissing bool) (more bool, err error) {
+func (rec *Recording) Reconcile(ctx context.Context, dir string, target []Label, until time.Time, onlyMissing bool) (more bool, err error) {
 	names := map[string]bool{}
-	times := h.stepTimes()
+	times := rec.stepTimes()
 	limit := until.UnixMilli() + 1
-	for i := range h.families {
-		for _, name := range seriesNames(h.families[i].Def) {
+	for i := range rec.families {
+		for _, name := range seriesNames(rec.families[i].Def) {
 			names[name] = true
 		}
 	}
@@ -52,13 +52,13 @@ func (h *History) Reconcile(ctx context.Context, dir string, target []Label, unt
 	if onlyMissing {
 		after = times[0] + 1
 	}
-	tolerance := max(h.step*1000, lookback)
-	h.Steps, _ = slices.BinarySearch(times, limit)
-	h.Samples = 0
-	h.Series = 0
-	for i := range h.families {
-		fam := &h.families[i]
-		reader := h.newFamilyReader(i)
+	tolerance := max(rec.step*1000, lookback)
+	rec.Steps, _ = slices.BinarySearch(times, limit)
+	rec.Samples = 0
+	rec.Series = 0
+	for i := range rec.families {
+		fam := &rec.families[i]
+		reader := rec.newFamilyReader(i)
 		fam.joins = make([]join, len(fam.labels))
 		matchers := TargetLabelsOf(fam.Def, target)
 		first, err := db.firstSamples(ctx, fam.Def, matchers, after)
@@ -88,17 +88,17 @@ func (h *History) Reconcile(ctx context.Context, dir string, target []Label, unt
 			}
 			j.end = min(j.end, limit)
 			if end, _ := slices.BinarySearch(times, j.end); end > begin {
-				h.Samples += (end - begin) * fam.parts
-				h.Series += fam.parts
+				rec.Samples += (end - begin) * fam.parts
+				rec.Series += fam.parts
 			}
 			fam.joins[k] = j
 		}
 	}
 	switch {
 	case !onlyMissing:
-		return more, h.checkNoConflicts(ctx, db, target, times[:h.Steps])
+		return more, rec.checkNoConflicts(ctx, db, target, times[:rec.Steps])
 	case !found:
-		return false, db.noMatchError(ctx, h.families)
+		return false, db.noMatchError(ctx, rec.families)
 	default:
 		return more, nil
 	}
@@ -107,18 +107,18 @@ func (h *History) Reconcile(ctx context.Context, dir string, target []Label, unt
 // checkNoConflicts fails if Prometheus already has samples in the backfilled period that do not
 // match this history. Checking the first series of each counter is enough, because a scrape
 // contains all series.
-func (h *History) checkNoConflicts(ctx context.Context, db *dataDir, target []Label, times []int64) error {
+func (rec *Recording) checkNoConflicts(ctx context.Context, db *dataDir, target []Label, times []int64) error {
 	if len(times) == 0 {
 		return nil
 	}
 	earliest := int64(math.MaxInt64)
-	for i := range h.families {
-		fam := &h.families[i]
+	for i := range rec.families {
+		fam := &rec.families[i]
 		if fam.Def.Type != metric.TypeCounter || len(fam.labels) == 0 {
 			continue
 		}
 		values := make([]float64, len(times))
-		err := h.newFamilyReader(i).eachRun(0, func(from, to int, words []uint64) error {
+		err := rec.newFamilyReader(i).eachRun(0, func(from, to int, words []uint64) error {
 			fam.joins[0].apply(words)
 			for k := from; k < min(to, len(times)); k++ {
 				values[k] = math.Float64frombits(words[0])

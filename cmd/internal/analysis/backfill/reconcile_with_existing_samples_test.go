@@ -28,14 +28,14 @@ import (
 
 // scenarioHistory applies the scripted events in text and returns the recorded history. The
 // variadic argument names the metrics to record.
-func scenarioHistory(t *testing.T, text string, step, align time.Duration, only ...string) *History {
+func scenarioHistory(t *testing.T, text string, step, align time.Duration, only ...string) *Recording {
 	t.Helper()
 	set := collectors.New(collectors.Defaults())
 	when := Range{Step: step, Filter: func(d *metric.Def) bool { return slices.Contains(only, d.Name) }}
 	recorder, _ := Record(t.Context(), set, when, align, t.TempDir())
 	t.Cleanup(recorder.Close)
 	scenario.Apply(t, set, text)
-	h, err := recorder.History(time.Time{})
+	h, err := recorder.Finish(time.Time{})
 	require.NoError(t, err)
 	return h
 }
@@ -92,7 +92,7 @@ func writeDataDir(t *testing.T, text, storeKind string) (dir string) {
 
 // blockValues writes h as blocks and reads them back. It returns one line per series, with the
 // value at each step.
-func blockValues(t *testing.T, h *History, target []Label) string {
+func blockValues(t *testing.T, h *Recording, target []Label) string {
 	t.Helper()
 	dir := t.TempDir()
 	blocks, err := NewBlockWriter(dir, target, true)
@@ -144,7 +144,7 @@ func TestReconciledHistoryContinuesIntoExistingSamples(t *testing.T) {
 		if strings.Contains(name, "10 minutes") {
 			step *= 2
 		}
-		fit := func(storeKind string) (*History, string) {
+		fit := func(storeKind string) (*Recording, string) {
 			h := scenarioHistory(t, string(a.Files[0].Data), step, 20*time.Minute, only...)
 			more, err := h.Reconcile(t.Context(), writeDataDir(t, string(has), storeKind), target, timeOfDay(t, until+":00"), strings.Contains(name, "missing"))
 			if err != nil {

@@ -38,12 +38,12 @@ type Recorder struct {
 	first    int64 // time of the first message overall, or since the last skipped gap
 	advances int   // number of times that stream time has advanced since the start or the last skipped gap
 	onGap    func(first, until time.Time)
-	align    int64 // segments do not cross multiples of this duration; 0 disables alignment
+	align    int64 // windows do not cross multiples of this duration; 0 disables alignment
 
-	segment *Segment // steps that have not been appended to history yet
-	history *History
-	err     error // first error from appending to history
-	stop    context.CancelCauseFunc
+	window    *Window // steps that have not been appended to history yet
+	recording *Recording
+	err       error // first error from appending to history
+	stop      context.CancelCauseFunc
 
 	values []float64
 	hist   metric.HistogramValue
@@ -59,17 +59,17 @@ type recordedFamily struct {
 	last []uint64
 }
 
-// segmentBytes is the approximate memory limit for the changes in one segment.
-const segmentBytes = 32 << 20
+// windowBytes is the approximate memory limit for the changes in one window.
+const windowBytes = 32 << 20
 
-// Record starts recording set, which must still be empty. If align is not zero, no segment crosses
+// Record starts recording set, which must still be empty. If align is not zero, no window crosses
 // a multiple of it. The history is kept in a temporary file in dir, or in the system's temporary
 // directory if dir is empty. The returned context is canceled if that file cannot be written, so
 // that the caller can stop applying messages.
 func Record(ctx context.Context, set *collectors.Set, steps Range, align time.Duration, dir string) (*Recorder, context.Context) {
 	r := &Recorder{
 		set: set, step: int64(steps.Step), onGap: steps.OnGap, from: math.MinInt64, until: math.MaxInt64, align: int64(align),
-		history: newHistory(dir, steps.Step),
+		recording: newRecording(dir, steps.Step),
 	}
 	if !steps.From.IsZero() {
 		r.from = steps.From.UnixNano()
@@ -86,7 +86,7 @@ func Record(ctx context.Context, set *collectors.Set, steps Range, align time.Du
 			r.families = append(r.families, &recordedFamily{family: f, parts: f.Def().Samples()})
 		}
 	}
-	r.segment = newSegment(r.families, steps.Step)
+	r.window = newWindow(r.families, steps.Step)
 	ctx, r.stop = context.WithCancelCause(ctx)
 	set.KeepRetiredSeries() // the history identifies a series by its index
 	set.OnClock(r.beforeAdvance)
@@ -116,7 +116,7 @@ func (r *Recorder) beforeAdvance(clock int64) {
 			r.record(r.next, true)
 			r.flush()
 		} else {
-			r.segment.Steps = 0
+			r.window.Steps = 0
 		}
 		r.next = 0
 	}
@@ -136,9 +136,9 @@ func (r *Recorder) recordUntil(clock int64) {
 	}
 }
 
-// History records the remaining steps up to end and returns the history. If end is zero, the last
+// Finish records the remaining steps up to end and returns the history. If end is zero, the last
 // step is the first one that includes all messages.
-func (r *Recorder) History(end time.Time) (*History, error) {
+func (r *Recorder) Finish(end time.Time) (*Recording, error) {
 	last := ceil(r.set.Clock(), r.step)
 	if !end.IsZero() {
 		last = end.UnixNano()
@@ -147,13 +147,13 @@ func (r *Recorder) History(end time.Time) (*History, error) {
 		r.recordUntil(last + 1)
 	}
 	r.flush()
-	return r.history, errors.Join(r.err, r.history.writer.Flush())
+	return r.recording, errors.Join(r.err, r.recording.writer.Flush())
 }
 
 // Close cancels the context returned by Record and deletes the history's temporary file.
 func (r *Recorder) Close() {
 	r.stop(nil)
-	_ = r.history.file.Close()
+	_ = r.recording.file.Close()
 }
 
 // ceil rounds t up to a multiple of step.
@@ -172,23 +172,23 @@ func ceil(t, step int64) int64 {
 // gauges can have changed.
 func (r *Recorder) record(at int64, hasNewMessages bool) {
 	r.addNewSeries()
-	if r.segment.Steps > 0 && r.needsNewSegment(at) {
+	if r.window.Steps > 0 && r.needsNewWindow(at) {
 		r.flush()
 	}
-	if r.segment.Steps == 0 {
-		r.segment.reset(at)
+	if r.window.Steps == 0 {
+		r.window.reset(at)
 		for _, fam := range r.families {
 			fam.last = fam.last[:0]
 		}
 		hasNewMessages = true
 	}
-	step := uint32(r.segment.Steps)
-	r.segment.Steps++
+	step := uint32(r.window.Steps)
+	r.window.Steps++
 	for i, fam := range r.families {
 		if !hasNewMessages && fam.family.Def().Type != metric.TypeGauge {
 			continue
 		}
-		out := &r.segment.Families[i]
+		out := &r.window.Families[i]
 		switch f := fam.family.(type) {
 		case metric.Scalars:
 			r.values = f.Read(r.values[:0], at)
@@ -208,12 +208,12 @@ func (r *Recorder) record(at int64, hasNewMessages bool) {
 	}
 }
 
-// needsNewSegment reports whether the segment is full, or must not extend to the given time.
-func (r *Recorder) needsNewSegment(at int64) bool {
-	if r.segment.bytes() > segmentBytes {
+// needsNewWindow reports whether the window is full, or must not extend to the given time.
+func (r *Recorder) needsNewWindow(at int64) bool {
+	if r.window.bytes() > windowBytes {
 		return true
 	}
-	return r.align > 0 && at/r.align != r.segment.First*1e9/r.align
+	return r.align > 0 && at/r.align != r.window.First*1e9/r.align
 }
 
 // addNewSeries registers the series that appeared since the previous step. A series that counts up
@@ -223,8 +223,8 @@ func (r *Recorder) addNewSeries() {
 	for i, fam := range r.families {
 		for k := len(fam.labels); k < fam.family.Len(); k++ {
 			fam.labels = append(fam.labels, fam.family.Labels(nil, k))
-			if r.segment.Steps > 0 && fam.family.Start(k) != 0 {
-				r.segment.Families[i].addZero(uint32(r.segment.Steps-1), uint32(k))
+			if r.window.Steps > 0 && fam.family.Start(k) != 0 {
+				r.window.Families[i].addZero(uint32(r.window.Steps-1), uint32(k))
 				fam.last = append(fam.last, 0)
 			}
 		}
@@ -232,19 +232,19 @@ func (r *Recorder) addNewSeries() {
 }
 
 func (r *Recorder) flush() {
-	if r.segment.Steps > 0 && r.err == nil {
+	if r.window.Steps > 0 && r.err == nil {
 		for i, fam := range r.families {
-			// Leave out gauge series that appeared after the segment's last step, because they have
+			// Leave out gauge series that appeared after the window's last step, because they have
 			// no value in it.
-			r.segment.Families[i].labels = fam.labels[:len(fam.last)]
+			r.window.Families[i].labels = fam.labels[:len(fam.last)]
 		}
-		r.segment.sort()
-		r.err = r.history.appendSegment(r.segment)
+		r.window.sort()
+		r.err = r.recording.appendWindow(r.window)
 		if r.err != nil {
 			r.stop(r.err)
 		}
 	}
-	r.segment.Steps = 0
+	r.window.Steps = 0
 }
 
 // update stores the value of series i and reports whether the series is new or has changed.

@@ -57,7 +57,7 @@ func TestLongGapsAreSkipped(t *testing.T) {
 			}
 			last := time.Duration(c.days-1+c.quiet)*day + time.Minute
 			apply(last)
-			h, err := recorder.History(time.Time{})
+			h, err := recorder.Finish(time.Time{})
 			require.NoError(t, err)
 			var steps []int
 			for _, at := range h.stepTimes() {
@@ -103,10 +103,10 @@ func TestFullDiskStopsRecording(t *testing.T) {
 	set := collectors.New(collectors.Defaults())
 	recorder, ctx := Record(t.Context(), set, Range{Step: time.Second}, time.Minute, t.TempDir())
 	defer recorder.Close()
-	recorder.history.writer = bufio.NewWriter(full)
+	recorder.recording.writer = bufio.NewWriter(full)
 	applySimulated(set, 3000, time.Minute, nil)
 	require.ErrorIs(t, context.Cause(ctx), syscall.ENOSPC)
-	_, err = recorder.History(time.Time{})
+	_, err = recorder.Finish(time.Time{})
 	require.ErrorIs(t, err, syscall.ENOSPC)
 }
 
@@ -122,7 +122,7 @@ func TestRetiredLabelValuesKeepTheirHistory(t *testing.T) {
 		e.Time = scenario.Start.Add(time.Duration(i+1) * metric.RetireAfter).UnixNano()
 		set.Apply(e.Time, &e, nil)
 	}
-	h, err := recorder.History(time.Time{})
+	h, err := recorder.Finish(time.Time{})
 	require.NoError(t, err)
 	values, reader := map[string][]float64{}, h.newFamilyReader(0)
 	for i, labels := range reader.labels {
@@ -154,7 +154,7 @@ func TestRangeIncludesBothOfItsEnds(t *testing.T) {
 			recorder, _ := Record(t.Context(), set, c.Range, 0, t.TempDir()+"/missing") // the history falls back to memory
 			defer recorder.Close()
 			scenario.Apply(t, set, "00:02:00 shop web - custom \"event\":\"order\"\n00:06:30")
-			h, err := recorder.History(c.end)
+			h, err := recorder.Finish(c.end)
 			require.NoError(t, err)
 			times := h.stepTimes()
 			require.Equal(t, []int64{minute(c.first).UnixMilli(), minute(c.last).UnixMilli()}, []int64{times[0], times[len(times)-1]})
@@ -167,7 +167,7 @@ func TestHistoryWithoutMessagesHasNoSteps(t *testing.T) {
 	require.Zero(t, scenarioHistory(t, "", time.Minute, 0).Steps)
 }
 
-func TestTotalsCountASeriesOnceAcrossSegments(t *testing.T) {
+func TestTotalsCountASeriesOnceAcrossWindows(t *testing.T) {
 	h := scenarioHistory(t, "00:01:00 shop web - custom \"event\":\"order\"\n00:09:00", time.Minute, 4*time.Minute, collectors.CustomEvents.Name)
-	require.Equal(t, []int{3, 10, 1, 10}, []int{len(h.segments), h.Steps, h.Series, h.Samples})
+	require.Equal(t, []int{3, 10, 1, 10}, []int{len(h.windows), h.Steps, h.Series, h.Samples})
 }

@@ -20,8 +20,8 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// RemoteRange is the longest time span that a segment may cover if it is sent by remote write. A
-// segment is sent series by series, so the timestamps jump back for each new series. Without an
+// RemoteRange is the longest time span that a window may cover if it is sent by remote write. A
+// window is sent series by series, so the timestamps jump back for each new series. Without an
 // out-of-order window, Prometheus rejects samples that are over an hour older than its newest
 // sample.
 const RemoteRange = time.Hour
@@ -38,7 +38,7 @@ type RemoteOptions struct {
 	Labels []Label
 	Native bool // write native histograms in addition to classic histograms
 	Log    *slog.Logger
-	Done   func(until time.Time) error // called after each segment with the time of its last step; may be nil
+	Done   func(until time.Time) error // called after each window with the time of its last step; may be nil
 }
 
 // RemoteWrite sends samples with the Prometheus Remote-Write 2.0 protocol. It falls back to 1.0 if
@@ -63,13 +63,13 @@ func NewRemoteWrite(o RemoteOptions) (*RemoteWrite, error) {
 	return &RemoteWrite{opts: o, api: api}, err
 }
 
-// Write sends all samples of h, oldest segment first.
-func (w *RemoteWrite) Write(ctx context.Context, h *History) (err error) {
-	var s *Segment
-	for i := range h.segments {
-		s, err = h.readSegment(i, s)
+// Write sends all samples of rec, oldest window first.
+func (w *RemoteWrite) Write(ctx context.Context, rec *Recording) (err error) {
+	var win *Window
+	for i := range rec.windows {
+		win, err = rec.readWindow(i, win)
 		if err == nil {
-			err = w.sendSegment(ctx, s)
+			err = w.sendWindow(ctx, win)
 		}
 		if err != nil {
 			return err
@@ -78,7 +78,7 @@ func (w *RemoteWrite) Write(ctx context.Context, h *History) (err error) {
 	return nil
 }
 
-func (w *RemoteWrite) sendSegment(ctx context.Context, s *Segment) error {
+func (w *RemoteWrite) sendWindow(ctx context.Context, win *Window) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	requests := make(chan *request)
@@ -93,10 +93,10 @@ func (w *RemoteWrite) sendSegment(ctx context.Context, s *Segment) error {
 		})
 	}
 	r := newRequest()
-	for i := range s.Families {
-		fam := &s.Families[i]
+	for i := range win.Families {
+		fam := &win.Families[i]
 		for k := range fam.labels {
-			r.add(s, fam, k, w.opts.Labels, w.opts.Native)
+			r.add(win, fam, k, w.opts.Labels, w.opts.Native)
 			if r.samples >= samplesPerRequest {
 				requests <- r
 				r = newRequest()
@@ -112,7 +112,7 @@ func (w *RemoteWrite) sendSegment(ctx context.Context, s *Segment) error {
 		return err
 	}
 	if w.opts.Done != nil {
-		return w.opts.Done(time.UnixMilli(s.time(s.Steps - 1)))
+		return w.opts.Done(time.UnixMilli(win.time(win.Steps - 1)))
 	}
 	return nil
 }
@@ -176,19 +176,19 @@ var metadataTypes = map[metric.Type]writev2.Metadata_MetricType{
 	metric.TypeHistogram: writev2.Metadata_METRIC_TYPE_HISTOGRAM,
 }
 
-// add appends all samples that a series has in segment s.
-func (r *request) add(s *Segment, fam *Family, series int, target []Label, native bool) {
+// add appends all samples that a series has in window win.
+func (r *request) add(win *Window, fam *Family, series int, target []Label, native bool) {
 	changes := fam.changesOf(series)
 	common := labelsOf(fam.Def, fam.labels[series], target)
 	metadata := &writev2.Metadata{Type: metadataTypes[fam.Def.Type], HelpRef: r.symbols.Symbolize(fam.Def.Help)}
 	for k, p := range partsOf(fam.Def) {
-		out := &writev2.TimeSeries{LabelsRefs: r.symbolize(p.labels(common)), Metadata: metadata, Samples: make([]*writev2.Sample, 0, s.Steps)}
-		samples := make([]writev2.Sample, s.Steps) // one allocation for all samples
-		for c, end := range s.runs(changes) {
+		out := &writev2.TimeSeries{LabelsRefs: r.symbolize(p.labels(common)), Metadata: metadata, Samples: make([]*writev2.Sample, 0, win.Steps)}
+		samples := make([]writev2.Sample, win.Steps) // one allocation for all samples
+		for c, end := range win.runs(changes) {
 			for step := int(c.step); step < end; step++ {
 				sample := &samples[step]
 				sample.Value = fam.value(c, k)
-				sample.Timestamp = s.time(step)
+				sample.Timestamp = win.time(step)
 				out.Samples = append(out.Samples, sample)
 			}
 		}
@@ -201,10 +201,10 @@ func (r *request) add(s *Segment, fam *Family, series int, target []Label, nativ
 	var b bucketLayout
 	b.reset(fam, changes[len(changes)-1])
 	out := &writev2.TimeSeries{LabelsRefs: r.symbolize(part{name: fam.Def.Name}.labels(common)), Metadata: metadata}
-	for c, end := range s.runs(changes) {
+	for c, end := range win.runs(changes) {
 		h := b.histogram(fam, c)
 		for step := int(c.step); step < end; step++ {
-			out.Histograms = append(out.Histograms, histogramAt(s.time(step), h))
+			out.Histograms = append(out.Histograms, histogramAt(win.time(step), h))
 		}
 	}
 	r.Timeseries = append(r.Timeseries, out)

@@ -36,7 +36,7 @@ const edgeCaseScenario = `
 08:32:00 shop web c handover.accepted
 08:33:00 shop web d csat.offered`
 
-func edgeCaseHistory(t *testing.T, story string) *History {
+func edgeCaseHistory(t *testing.T, story string) *Recording {
 	t.Helper()
 	return scenarioHistory(t, story, 10*time.Minute, 20*time.Minute, collectors.Clicks.Name, "bot_handover_waiting",
 		"bot_handover_oldest_wait_seconds", collectors.CSATScore.Name, self.FirstEvent.Name, self.Ready.Name)
@@ -151,7 +151,7 @@ func TestRemoteWriteRecognizesTooOldErrors(t *testing.T) {
 			recorder, _ := Record(t.Context(), set, Range{Step: time.Minute, Filter: func(d *metric.Def) bool { return d == self.Ready }}, time.Hour, t.TempDir())
 			defer recorder.Close()
 			applySimulated(set, 20, time.Minute, nil)
-			h, err := recorder.History(time.Time{})
+			h, err := recorder.Finish(time.Time{})
 			require.NoError(t, err)
 			require.ErrorIs(t, remote.Write(t.Context(), h), errSamplesTooOld, text)
 		})
@@ -165,7 +165,7 @@ func TestRemoteWriteNeedsAURLWithAHost(t *testing.T) {
 	}
 }
 
-func TestLargeSegmentIsSentInSeveralRequests(t *testing.T) {
+func TestLargeWindowIsSentInSeveralRequests(t *testing.T) {
 	h := scenarioHistory(t, `00:00:00 shop web - custom "event":"a"
 		00:00:00 shop web - custom "event":"b"
 		00:00:00 shop web - custom "event":"c"

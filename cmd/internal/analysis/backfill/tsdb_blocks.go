@@ -36,7 +36,7 @@ const BlockRange = 2 * time.Hour
 const HeadWindow = 3 * time.Hour
 
 // BlockWriter writes TSDB blocks into the data directory of a Prometheus server. The server may be
-// running, because it looks for new blocks every minute. Each segment becomes one block. The
+// running, because it looks for new blocks every minute. Each window becomes one block. The
 // block's ID is derived from its content, so a second run skips the blocks that already exist.
 //
 // It does not use Prometheus' tsdb package, which needs 1.8 to 3.4 times the CPU time and makes the
@@ -119,29 +119,29 @@ func readBlockMetas(dir string) (map[string]*blockMeta, error) {
 const metaFile = "meta.json"
 
 // Size estimates the number of bytes that Write will write.
-func (*BlockWriter) Size(h *History) int64 {
-	n := h.samplesRecorded / 2
-	for i := range h.segments {
-		for k, series := range h.segments[i].seriesCounts {
-			n += 150 * series * h.families[k].parts
+func (*BlockWriter) Size(rec *Recording) int64 {
+	n := rec.samplesRecorded / 2
+	for i := range rec.windows {
+		for k, series := range rec.windows[i].seriesCounts {
+			n += 150 * series * rec.families[k].parts
 		}
 	}
-	return int64(float64(n) * float64(h.Samples) / float64(h.samplesRecorded))
+	return int64(float64(n) * float64(rec.Samples) / float64(rec.samplesRecorded))
 }
 
-// Write writes h as blocks, newest first. If a run is interrupted, the next run can therefore align
+// Write writes rec as blocks, newest first. If a run is interrupted, the next run can therefore align
 // its samples with the blocks that were already written, even if the stream has lost messages in
 // the meantime.
-func (b *BlockWriter) Write(ctx context.Context, h *History) (err error) {
-	b.buildRows(h)
-	var s *Segment
-	for i := range slices.Backward(h.segments) {
-		s, err = h.readSegment(i, s)
+func (b *BlockWriter) Write(ctx context.Context, rec *Recording) (err error) {
+	b.buildRows(rec)
+	var win *Window
+	for i := range slices.Backward(rec.windows) {
+		win, err = rec.readWindow(i, win)
 		if err == nil {
 			err = context.Cause(ctx)
 		}
-		if err == nil && s.Steps > 0 {
-			err = b.writeSegment(ctx, s)
+		if err == nil && win.Steps > 0 {
+			err = b.writeWindow(ctx, win)
 		}
 		if err != nil {
 			return err
@@ -150,9 +150,9 @@ func (b *BlockWriter) Write(ctx context.Context, h *History) (err error) {
 	return nil
 }
 
-func (b *BlockWriter) writeSegment(ctx context.Context, s *Segment) error {
-	m := blockMeta{MinTime: s.time(0), MaxTime: s.time(s.Steps-1) + 1, Version: 1}
-	m.ULID = b.blockID(s, m.MaxTime)
+func (b *BlockWriter) writeWindow(ctx context.Context, win *Window) error {
+	m := blockMeta{MinTime: win.time(0), MaxTime: win.time(win.Steps-1) + 1, Version: 1}
+	m.ULID = b.blockID(win, m.MaxTime)
 	m.Compaction.Level = 1
 	m.Compaction.Sources = []string{m.ULID}
 	m.Compaction.Hints = []string{outOfOrderHint}
@@ -165,7 +165,7 @@ func (b *BlockWriter) writeSegment(ctx context.Context, s *Segment) error {
 	if err := os.RemoveAll(tmp); err != nil {
 		return err
 	}
-	if err := b.writeFiles(ctx, tmp, s, &m); err != nil {
+	if err := b.writeFiles(ctx, tmp, win, &m); err != nil {
 		return errors.Join(fmt.Errorf("write block: %w", err), os.RemoveAll(tmp))
 	}
 	b.Written++
@@ -203,15 +203,15 @@ type blockMeta struct {
 
 // blockID returns a ULID that is derived from the block's end time and content, so that a repeated
 // run recognizes the block.
-func (b *BlockWriter) blockID(s *Segment, end int64) string {
+func (b *BlockWriter) blockID(win *Window, end int64) string {
 	h := xxhash.New()
-	fmt.Fprint(h, b.targetLabels, b.native, s.First, s.Step, s.Steps)
+	fmt.Fprint(h, b.targetLabels, b.native, win.First, win.Step, win.Steps)
 	var bytes []byte
-	for i := range s.Families {
-		fam := &s.Families[i]
+	for i := range win.Families {
+		fam := &win.Families[i]
 		fmt.Fprintln(h, fam.Def, fam.labels)
 		for k := range fam.labels {
-			if n := s.stepCount(fam, k); n < s.Steps {
+			if n := win.stepCount(fam, k); n < win.Steps {
 				fmt.Fprintln(h, k, n)
 			}
 		}
@@ -230,10 +230,10 @@ func (b *BlockWriter) blockID(s *Segment, end int64) string {
 	return id.String()
 }
 
-// buildRows fills b.rows with every Prometheus series that h produces, sorted by labels.
-func (b *BlockWriter) buildRows(h *History) {
-	for i := range h.families {
-		fam := &h.families[i]
+// buildRows fills b.rows with every Prometheus series that rec produces, sorted by labels.
+func (b *BlockWriter) buildRows(rec *Recording) {
+	for i := range rec.families {
+		fam := &rec.families[i]
 		parts := partsOf(fam.Def)
 		for k, values := range fam.labels {
 			common := labelsOf(fam.Def, values, b.targetLabels)
@@ -251,12 +251,12 @@ func (b *BlockWriter) buildRows(h *History) {
 	slices.SortFunc(b.rows, func(x, y row) int { return labels.Compare(x.labels, y.labels) })
 }
 
-// rowsIn returns the series that have samples in s. It also returns their label names and values,
+// rowsIn returns the series that have samples in win. It also returns their label names and values,
 // sorted for the block's symbol table.
-func (b *BlockWriter) rowsIn(s *Segment) (rows []row, symbols []string) {
+func (b *BlockWriter) rowsIn(win *Window) (rows []row, symbols []string) {
 	symbolSet := map[string]bool{}
 	for _, r := range b.rows {
-		if fam := &s.Families[r.family]; r.series < len(fam.labels) && len(fam.changesOf(r.series)) > 0 {
+		if fam := &win.Families[r.family]; r.series < len(fam.labels) && len(fam.changesOf(r.series)) > 0 {
 			rows = append(rows, r)
 			r.labels.Range(func(l labels.Label) {
 				symbolSet[l.Name] = true
@@ -267,7 +267,7 @@ func (b *BlockWriter) rowsIn(s *Segment) (rows []row, symbols []string) {
 	return rows, slices.Sorted(maps.Keys(symbolSet))
 }
 
-func (b *BlockWriter) writeFiles(ctx context.Context, dir string, s *Segment, m *blockMeta) (err error) {
+func (b *BlockWriter) writeFiles(ctx context.Context, dir string, win *Window, m *blockMeta) (err error) {
 	data, err := chunks.NewWriter(filepath.Join(dir, "chunks"))
 	if err != nil {
 		return err
@@ -278,13 +278,13 @@ func (b *BlockWriter) writeFiles(ctx context.Context, dir string, s *Segment, m 
 		return err
 	}
 	defer func() { err = errors.Join(err, series.Close()) }()
-	rows, symbols := b.rowsIn(s)
+	rows, symbols := b.rowsIn(win)
 	for _, w := range symbols {
 		if err := series.AddSymbol(w); err != nil {
 			return err
 		}
 	}
-	if err := b.encoder.startSegment(s); err != nil {
+	if err := b.encoder.startWindow(win); err != nil {
 		return err
 	}
 	for _, r := range rows {

@@ -25,13 +25,13 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
-func simulatedHistory(t *testing.T, events int, r Range, align time.Duration) *History {
+func simulatedHistory(t *testing.T, events int, r Range, align time.Duration) *Recording {
 	t.Helper()
 	set := collectors.New(collectors.Defaults())
 	recorder, _ := Record(t.Context(), set, r, align, t.TempDir())
 	t.Cleanup(recorder.Close)
 	applySimulated(set, events, r.Step, nil)
-	h, err := recorder.History(time.Time{})
+	h, err := recorder.Finish(time.Time{})
 	require.NoError(t, err)
 	return h
 }
@@ -88,7 +88,7 @@ func TestBlocksEqualOpenMetrics(t *testing.T) {
 // other blocks.
 func TestBlocksAreWrittenOnce(t *testing.T) {
 	dir := t.TempDir()
-	write := func(h *History, job string, native bool) string {
+	write := func(h *Recording, job string, native bool) string {
 		b, err := NewBlockWriter(dir, []Label{{Name: "job", Value: job}}, native)
 		require.NoError(t, err)
 		last := int64(math.MaxInt64)
@@ -219,7 +219,7 @@ func seriesText(set labels.Labels) string {
 func TestBlockIDIsStable(t *testing.T) {
 	b, err := NewBlockWriter(t.TempDir(), []Label{{Name: "job", Value: "bots"}}, true)
 	require.NoError(t, err)
-	require.Equal(t, "01MCC5W961F7ZJ8YKEZX1Z6000", b.blockID(&Segment{First: 1_800_000_000, Step: 60, Steps: 3}, 1_800_000_120_001))
+	require.Equal(t, "01MCC5W961F7ZJ8YKEZX1Z6000", b.blockID(&Window{First: 1_800_000_000, Step: 60, Steps: 3}, 1_800_000_120_001))
 }
 
 func TestLeftoversOfAnInterruptedRunAreNotPartOfABlock(t *testing.T) {

@@ -18,18 +18,18 @@ const samplesPerChunk = 120
 // chunkEncoder encodes the chunks of one series at a time. The result of encode is valid until the
 // next call.
 type chunkEncoder struct {
-	segment    *Segment
-	zeroChunks [][]byte // all-zero chunks, one per samplesPerChunk steps of the segment; see constantChunk
+	window     *Window
+	zeroChunks [][]byte // all-zero chunks, one per samplesPerChunk steps of the window; see constantChunk
 	metas      []chunks.Meta
 	buckets    bucketLayout
 }
 
-// startSegment prepares the encoder for the series of s.
-func (e *chunkEncoder) startSegment(s *Segment) error {
-	e.segment = s
+// startWindow prepares the encoder for the series of win.
+func (e *chunkEncoder) startWindow(win *Window) error {
+	e.window = win
 	e.zeroChunks = e.zeroChunks[:0]
-	for from := 0; from < s.Steps; from += samplesPerChunk {
-		c, err := e.floatChunk(&Family{words: []uint64{0}}, []change{{}}, 0, from, min(from+samplesPerChunk, s.Steps))
+	for from := 0; from < win.Steps; from += samplesPerChunk {
+		c, err := e.floatChunk(&Family{words: []uint64{0}}, []change{{}}, 0, from, min(from+samplesPerChunk, win.Steps))
 		if err != nil {
 			return err
 		}
@@ -39,16 +39,16 @@ func (e *chunkEncoder) startSegment(s *Segment) error {
 }
 
 func (e *chunkEncoder) encode(r row) ([]chunks.Meta, error) {
-	fam := &e.segment.Families[r.family]
+	fam := &e.window.Families[r.family]
 	e.metas = e.metas[:0]
 	changes := fam.changesOf(r.series)
-	steps := e.segment.stepCount(fam, r.series)
+	steps := e.window.stepCount(fam, r.series)
 	if r.part == nativePart {
 		e.buckets.reset(fam, changes[len(changes)-1])
 	}
 	var prev chunkenc.Appender
 	for from := int(changes[0].step); from < steps; {
-		chunkEnd := min(from-from%samplesPerChunk+samplesPerChunk, e.segment.Steps)
+		chunkEnd := min(from-from%samplesPerChunk+samplesPerChunk, e.window.Steps)
 		end := min(chunkEnd, steps)
 		for len(changes) > 1 && int(changes[1].step) <= from {
 			changes = changes[1:]
@@ -68,7 +68,7 @@ func (e *chunkEncoder) encode(r row) ([]chunks.Meta, error) {
 		if err != nil {
 			return nil, err
 		}
-		e.metas = append(e.metas, chunks.Meta{Chunk: chunk, MinTime: e.segment.time(from), MaxTime: e.segment.time(end - 1)})
+		e.metas = append(e.metas, chunks.Meta{Chunk: chunk, MinTime: e.window.time(from), MaxTime: e.window.time(end - 1)})
 		from = end
 	}
 	return e.metas, nil
@@ -83,10 +83,10 @@ func (e *chunkEncoder) floatChunk(fam *Family, changes []change, part, from, end
 	if err != nil {
 		return nil, err
 	}
-	for c, until := range e.segment.runs(changes) {
+	for c, until := range e.window.runs(changes) {
 		v := fam.value(c, part)
 		for ; from < min(until, end); from++ {
-			app.Append(0, e.segment.time(from), v)
+			app.Append(0, e.window.time(from), v)
 		}
 	}
 	return chunk, nil
@@ -112,13 +112,13 @@ func (e *chunkEncoder) histogramChunk(fam *Family, changes []change, prev chunke
 	if err != nil {
 		return nil, nil, err
 	}
-	for c, until := range e.segment.runs(changes) {
+	for c, until := range e.window.runs(changes) {
 		if from >= end {
 			break
 		}
 		h := e.buckets.histogram(fam, c)
 		for ; from < min(until, end); from++ {
-			if _, _, _, err := app.AppendHistogram(prev, 0, e.segment.time(from), h, true); err != nil {
+			if _, _, _, err := app.AppendHistogram(prev, 0, e.window.time(from), h, true); err != nil {
 				return nil, nil, err
 			}
 		}
@@ -126,8 +126,8 @@ func (e *chunkEncoder) histogramChunk(fam *Family, changes []change, prev chunke
 	return chunk, app, nil
 }
 
-// bucketLayout lists the native histogram buckets that one series uses within a segment, as spans
-// (runs of adjacent buckets). Bucket counts only grow, so the layout of the segment's last value
+// bucketLayout lists the native histogram buckets that one series uses within a window, as spans
+// (runs of adjacent buckets). Bucket counts only grow, so the layout of the window's last value
 // fits all earlier values too.
 type bucketLayout struct {
 	spans []histogram.Span

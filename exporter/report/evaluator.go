@@ -13,76 +13,76 @@ type BadlyRated struct {
 	CameBack float64 // chats whose repeat contact was counted in the time span, even if they closed earlier
 }
 
-// books answers a query and the queries that it contains while a source moves forward in time. Replays and
+// evaluator answers a query and the queries that it contains while a source moves forward in time. Replays and
 // the history share it, so that they give the same values.
-type books struct {
+type evaluator struct {
 	q          *Query
 	ledgers    []*ledger // for the query, its Summary, its Tables, its Events, its Channels and its Parts
 	users      *userCounter
 	badlyRated []BadlyRated // for each span of the summary that is not for charts; nil unless it is requested
 }
 
-func newBooks(families []metric.Family, q *Query, clock func() int64) *books {
-	b := &books{q: q, users: newUserCounter()}
+func newEvaluator(families []metric.Family, q *Query, clock func() int64) *evaluator {
+	e := &evaluator{q: q, users: newUserCounter()}
 	for _, query := range []*Query{q, q.Summary, q.Tables, q.Events, q.Channels, q.Parts} {
 		query = cmp.Or(query, &Query{})
 		l := newLedger(families, query)
 		l.clock = clock
-		b.ledgers = append(b.ledgers, l)
-		b.users.addSpans(query)
+		e.ledgers = append(e.ledgers, l)
+		e.users.addSpans(query)
 	}
 	if q.Summary.BadlyRated {
-		b.badlyRated = make([]BadlyRated, len(q.Summary.tableSpans()))
+		e.badlyRated = make([]BadlyRated, len(q.Summary.tableSpans()))
 	}
-	return b
+	return e
 }
 
 // snapshotUntil takes the snapshots that are due before the given time.
-func (b *books) snapshotUntil(next int64) {
-	for _, l := range b.ledgers {
+func (e *evaluator) snapshotUntil(next int64) {
+	for _, l := range e.ledgers {
 		l.snapshotUntil(next)
 	}
 }
 
 // hasBoundaryIn reports whether a snapshot is due between two times.
-func (b *books) hasBoundaryIn(from, to int64) bool {
-	return slices.ContainsFunc(b.ledgers, func(l *ledger) bool {
+func (e *evaluator) hasBoundaryIn(from, to int64) bool {
+	return slices.ContainsFunc(e.ledgers, func(l *ledger) bool {
 		next, _ := slices.BinarySearch(l.boundaries, from+1)
 		return next < len(l.boundaries) && l.boundaries[next] < to
 	})
 }
 
 // err returns an error if the report has turned out to be too large. The source should then stop reading.
-func (b *books) err() error { return b.ledgers[0].err }
+func (e *evaluator) err() error { return e.ledgers[0].err }
 
 // addBadlyRated applies a [session.BadRating].
-func (b *books) addBadlyRated(p Pair, cameBack bool, at, chats int64) {
-	for i := range b.badlyRated {
-		span := b.q.Summary.Spans[i]
+func (e *evaluator) addBadlyRated(p Pair, cameBack bool, at, chats int64) {
+	for i := range e.badlyRated {
+		span := e.q.Summary.Spans[i]
 		switch {
-		case at <= boundaryAt(span.From) || at > boundaryAt(span.To) || !b.q.Filter.matches(p):
+		case at <= boundaryAt(span.From) || at > boundaryAt(span.To) || !e.q.Filter.matches(p):
 		case cameBack:
-			b.badlyRated[i].CameBack += float64(chats)
+			e.badlyRated[i].CameBack += float64(chats)
 		default:
-			b.badlyRated[i].Closed += float64(chats)
+			e.badlyRated[i].Closed += float64(chats)
 		}
 	}
 }
 
 // evaluate stores all values in a Result that already describes its input. All snapshots must have been taken.
-func (b *books) evaluate(result *Result) error {
-	if err := b.err(); err != nil {
+func (e *evaluator) evaluate(result *Result) error {
+	if err := e.err(); err != nil {
 		return err
 	}
 	result.Summary = result.ofSameInput()
 	result.Tables = result.ofSameInput()
 	result.Events = result.ofSameInput()
 	result.Channels = result.ofSameInput()
-	result.Summary.BadlyRated = b.badlyRated
+	result.Summary.BadlyRated = e.badlyRated
 	for i, to := range []*Result{result, result.Summary, result.Tables, result.Events, result.Channels} {
-		b.ledgers[i].evaluateAll(to)
-		b.users.evaluate(b.ledgers[i].q, to)
+		e.ledgers[i].evaluateAll(to)
+		e.users.evaluate(e.ledgers[i].q, to)
 	}
-	result.parts = b.ledgers[len(b.ledgers)-1].readParts
+	result.parts = e.ledgers[len(e.ledgers)-1].readParts
 	return nil
 }

@@ -8,22 +8,22 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// Segment holds the values of all series over consecutive steps. It stores the first value of each
+// Window holds the values of all series over consecutive steps. It stores the first value of each
 // series and after that only changes, because most series do not change from one step to the next.
-type Segment struct {
+type Window struct {
 	First    int64 // Unix seconds
 	Step     int64 // seconds
 	Steps    int
 	Families []Family
 }
 
-// Family holds the series of one metric within a segment.
+// Family holds the series of one metric within a window.
 type Family struct {
 	Def *metric.Def
 
 	labels  [][]string // label values of each series, in the order of Def.Labels
 	parts   int        // values per series: 1, or a histogram's buckets, sum and count
-	joins   []join     // how each series connects to the samples in Prometheus; nil until History.Reconcile has run
+	joins   []join     // how each series connects to the samples in Prometheus; nil until Recording.Reconcile has run
 	changes []change   // sorted by series, then by step
 	starts  []uint32   // series i has changes[starts[i]:starts[i+1]]
 	words   []uint64   // encoded values; each change has an offset into this slice
@@ -40,53 +40,53 @@ type Family struct {
 // bucket.
 type change struct{ series, step, offset uint32 }
 
-func newSegment(families []*recordedFamily, step time.Duration) *Segment {
-	s := &Segment{Step: int64(step / time.Second)}
+func newWindow(families []*recordedFamily, step time.Duration) *Window {
+	win := &Window{Step: int64(step / time.Second)}
 	for _, fam := range families {
-		s.Families = append(s.Families, Family{Def: fam.family.Def(), parts: fam.parts})
+		win.Families = append(win.Families, Family{Def: fam.family.Def(), parts: fam.parts})
 	}
-	return s
+	return win
 }
 
-func (s *Segment) reset(at int64) {
-	s.First = at / 1e9
-	s.Steps = 0
-	for i := range s.Families {
-		fam := &s.Families[i]
+func (win *Window) reset(at int64) {
+	win.First = at / 1e9
+	win.Steps = 0
+	for i := range win.Families {
+		fam := &win.Families[i]
 		fam.unsorted = fam.unsorted[:0]
 		fam.words = fam.words[:0]
 	}
 }
 
 // time returns the time of a step in Unix milliseconds.
-func (s *Segment) time(step int) int64 { return (s.First + int64(step)*s.Step) * 1000 }
+func (win *Window) time(step int) int64 { return (win.First + int64(step)*win.Step) * 1000 }
 
-// stepCount returns how many of the segment's steps to write for a series. This is all of them,
+// stepCount returns how many of the window's steps to write for a series. This is all of them,
 // unless Reconcile made the series end earlier.
-func (s *Segment) stepCount(fam *Family, series int) int {
+func (win *Window) stepCount(fam *Family, series int) int {
 	if fam.joins == nil {
-		return s.Steps
+		return win.Steps
 	}
-	after := fam.joins[series].end - s.time(0)
-	return int(min(max(0, ceil(after, s.Step*1000)/(s.Step*1000)), int64(s.Steps)))
+	after := fam.joins[series].end - win.time(0)
+	return int(min(max(0, ceil(after, win.Step*1000)/(win.Step*1000)), int64(win.Steps)))
 }
 
-// maxStepCount returns the largest stepCount of any series that has samples in the segment.
-func (s *Segment) maxStepCount() (steps int) {
-	for i := range s.Families {
-		fam := &s.Families[i]
+// maxStepCount returns the largest stepCount of any series that has samples in the window.
+func (win *Window) maxStepCount() (steps int) {
+	for i := range win.Families {
+		fam := &win.Families[i]
 		for k := range fam.labels {
 			if len(fam.changesOf(k)) > 0 {
-				steps = max(steps, s.stepCount(fam, k))
+				steps = max(steps, win.stepCount(fam, k))
 			}
 		}
 	}
 	return steps
 }
 
-func (s *Segment) bytes() (n int) {
-	for i := range s.Families {
-		n += 2*12*len(s.Families[i].unsorted) + 8*len(s.Families[i].words)
+func (win *Window) bytes() (n int) {
+	for i := range win.Families {
+		n += 2*12*len(win.Families[i].unsorted) + 8*len(win.Families[i].words)
 	}
 	return n
 }
@@ -115,9 +115,9 @@ func (fam *Family) addZero(step, series uint32) {
 }
 
 // sort groups the unsorted changes by series, using a counting sort.
-func (s *Segment) sort() {
-	for i := range s.Families {
-		fam := &s.Families[i]
+func (win *Window) sort() {
+	for i := range win.Families {
+		fam := &win.Families[i]
 		fam.starts = append(fam.starts[:0], make([]uint32, len(fam.labels)+1)...)
 		for _, c := range fam.unsorted {
 			fam.starts[c.series+1]++
@@ -136,17 +136,17 @@ func (s *Segment) sort() {
 }
 
 // changesOf returns the changes of a series. The first is at the step where the series starts, or
-// at the segment's first step if the series started earlier.
+// at the window's first step if the series started earlier.
 func (fam *Family) changesOf(series int) []change {
 	return fam.changes[fam.starts[series]:fam.starts[series+1]]
 }
 
 // runs yields each change of a series together with the step at which the next change replaces it.
-// For the last change, that step is the end of the segment.
-func (s *Segment) runs(changes []change) iter.Seq2[change, int] {
+// For the last change, that step is the end of the window.
+func (win *Window) runs(changes []change) iter.Seq2[change, int] {
 	return func(yield func(change, int) bool) {
 		for i, c := range changes {
-			end := s.Steps
+			end := win.Steps
 			if i+1 < len(changes) {
 				end = int(changes[i+1].step)
 			}

@@ -13,14 +13,14 @@ import (
 	"time"
 )
 
-// History holds the values that a Recorder has recorded. They are kept in a temporary file, at a
+// Recording holds the values that a Recorder has recorded. They are kept in a temporary file, at a
 // few bytes per changed value, so that the complete history is known before any output is written.
-type History struct {
+type Recording struct {
 	Steps, Series, Samples int // totals; Series is the number of series at the last step
 
 	step            int64    // seconds
 	families        []Family // metrics and their series at the last step, without values
-	segments        []segmentIndex
+	windows         []windowIndex
 	size            int64
 	writer          *bufio.Writer
 	file            spillFile
@@ -44,9 +44,9 @@ func (m *memoryFile) ReadAt(p []byte, at int64) (int, error) {
 
 func (*memoryFile) Close() error { return nil }
 
-// segmentIndex locates a segment in the temporary file. It has an offset for each metric family, so
-// that one metric can be read across all segments.
-type segmentIndex struct {
+// windowIndex locates a window in the temporary file. It has an offset for each metric family, so
+// that one metric can be read across all windows.
+type windowIndex struct {
 	first          int64 // Unix seconds
 	steps, samples int
 	begin          int64   // offset of the first family
@@ -54,35 +54,35 @@ type segmentIndex struct {
 	seriesCounts   []int   // number of series in each family
 }
 
-// newHistory returns a History whose temporary file is in dir, or in the system's temporary
+// newRecording returns a Recording whose temporary file is in dir, or in the system's temporary
 // directory if dir is empty.
-func newHistory(dir string, step time.Duration) *History {
-	h := &History{step: int64(step / time.Second), file: &memoryFile{}}
+func newRecording(dir string, step time.Duration) *Recording {
+	rec := &Recording{step: int64(step / time.Second), file: &memoryFile{}}
 	if f, err := os.CreateTemp(dir, ".bot-exporter-backfill-*"); err == nil {
 		_ = os.Remove(f.Name()) // the unlinked file disappears when it is closed, even if the process is killed
-		h.file = f
+		rec.file = f
 	}
-	h.writer = bufio.NewWriterSize(h.file, 1<<20)
-	return h
+	rec.writer = bufio.NewWriterSize(rec.file, 1<<20)
+	return rec
 }
 
 // Progress returns the number of samples that have been processed for output, and the total number
 // of samples.
-func (h *History) Progress() (done, all uint64) {
-	return uint64(h.samplesRead.Load()), uint64(h.samplesRecorded)
+func (rec *Recording) Progress() (done, all uint64) {
+	return uint64(rec.samplesRead.Load()), uint64(rec.samplesRecorded)
 }
 
-// appendSegment writes s to the temporary file. For each series, it writes the number of times that
+// appendWindow writes win to the temporary file. For each series, it writes the number of times that
 // the value changed. For each change, it then writes the number of steps since the previous change,
 // and the new value as encoded by encodeDelta.
-func (h *History) appendSegment(s *Segment) error {
-	index := segmentIndex{first: s.First, steps: s.Steps, begin: h.size}
-	h.Series = 0
-	h.families = h.families[:0]
+func (rec *Recording) appendWindow(win *Window) error {
+	index := windowIndex{first: win.First, steps: win.Steps, begin: rec.size}
+	rec.Series = 0
+	rec.families = rec.families[:0]
 	var b []byte
 	var words []uint64
-	for i := range s.Families {
-		fam := &s.Families[i]
+	for i := range win.Families {
+		fam := &win.Families[i]
 		for series := range fam.labels {
 			changes := fam.changesOf(series)
 			step := uint32(0)
@@ -93,21 +93,21 @@ func (h *History) appendSegment(s *Segment) error {
 				step = c.step
 				b, words = fam.encodeDelta(b, words, fam.wordsOf(c))
 			}
-			if _, err := h.writer.Write(b); err != nil {
+			if _, err := rec.writer.Write(b); err != nil {
 				return fmt.Errorf("write temporary file: %w", err)
 			}
-			h.size += int64(len(b))
-			index.samples += (s.Steps - int(changes[0].step)) * fam.parts
+			rec.size += int64(len(b))
+			index.samples += (win.Steps - int(changes[0].step)) * fam.parts
 		}
-		index.ends = append(index.ends, h.size)
+		index.ends = append(index.ends, rec.size)
 		index.seriesCounts = append(index.seriesCounts, len(fam.labels))
-		h.families = append(h.families, Family{Def: fam.Def, parts: fam.parts, labels: fam.labels})
-		h.Series += len(fam.labels) * fam.parts
+		rec.families = append(rec.families, Family{Def: fam.Def, parts: fam.parts, labels: fam.labels})
+		rec.Series += len(fam.labels) * fam.parts
 	}
-	h.samplesRecorded += index.samples
-	h.Steps += index.steps
-	h.Samples = h.samplesRecorded
-	h.segments = append(h.segments, index)
+	rec.samplesRecorded += index.samples
+	rec.Steps += index.steps
+	rec.Samples = rec.samplesRecorded
+	rec.windows = append(rec.windows, index)
 	return nil
 }
 
@@ -147,7 +147,7 @@ func resize(words []uint64, n int) []uint64 {
 	return words[:n]
 }
 
-// changeReader decodes the value changes of a segment from the temporary file, one series after
+// changeReader decodes the value changes of a window from the temporary file, one series after
 // another.
 type changeReader struct {
 	in    *bufio.Reader
@@ -155,8 +155,8 @@ type changeReader struct {
 	err   error // first error encountered
 }
 
-func (h *History) newReader(begin, end int64, buffer int) changeReader {
-	return changeReader{in: bufio.NewReaderSize(io.NewSectionReader(h.file, begin, end-begin), buffer)}
+func (rec *Recording) newReader(begin, end int64, buffer int) changeReader {
+	return changeReader{in: bufio.NewReaderSize(io.NewSectionReader(rec.file, begin, end-begin), buffer)}
 }
 
 func (r *changeReader) uvarint() uint64 {
@@ -190,33 +190,33 @@ func (r *changeReader) nextSeries(fam *Family, f func(step int, words []uint64))
 	}
 }
 
-// readSegment reads segment i. It reuses the memory of s unless s is nil.
-func (h *History) readSegment(i int, s *Segment) (*Segment, error) {
-	if s == nil {
-		s = &Segment{Step: h.step, Families: slices.Clone(h.families)}
+// readWindow reads window i. It reuses the memory of win unless win is nil.
+func (rec *Recording) readWindow(i int, win *Window) (*Window, error) {
+	if win == nil {
+		win = &Window{Step: rec.step, Families: slices.Clone(rec.families)}
 	}
-	index := &h.segments[i]
-	s.First = index.first
-	s.Steps = index.steps
-	in := h.newReader(index.begin, index.ends[len(index.ends)-1], 1<<20)
-	for k := range s.Families {
-		s.Families[k].labels = h.families[k].labels[:index.seriesCounts[k]]
-		s.Families[k].readSeries(&in, s)
+	index := &rec.windows[i]
+	win.First = index.first
+	win.Steps = index.steps
+	in := rec.newReader(index.begin, index.ends[len(index.ends)-1], 1<<20)
+	for k := range win.Families {
+		win.Families[k].labels = rec.families[k].labels[:index.seriesCounts[k]]
+		win.Families[k].readSeries(&in, win)
 	}
-	s.Steps = s.maxStepCount()
-	h.samplesRead.Add(int64(index.samples))
-	return s, in.err
+	win.Steps = win.maxStepCount()
+	rec.samplesRead.Add(int64(index.samples))
+	return win, in.err
 }
 
-// readSeries loads the values that the metric's series have in segment s. After History.Reconcile,
+// readSeries loads the values that the metric's series have in window win. After Recording.Reconcile,
 // it also drops the values from each series' cutoff time on (join.end), and shifts the rest to
 // match Prometheus (join.offsets).
-func (fam *Family) readSeries(in *changeReader, s *Segment) {
+func (fam *Family) readSeries(in *changeReader, win *Window) {
 	fam.changes = fam.changes[:0]
 	fam.starts = append(fam.starts[:0], 0)
 	fam.words = fam.words[:0]
 	for series := range fam.labels {
-		steps := s.stepCount(fam, series)
+		steps := win.stepCount(fam, series)
 		in.nextSeries(fam, func(step int, words []uint64) {
 			if step >= steps {
 				return
@@ -232,23 +232,23 @@ func (fam *Family) readSeries(in *changeReader, s *Segment) {
 	}
 }
 
-// familyReader reads the series of one metric across all segments.
+// familyReader reads the series of one metric across all windows.
 type familyReader struct {
 	*Family
-	history *History
-	index   int
-	readers []changeReader // one per segment
-	words   []uint64
+	recording *Recording
+	index     int
+	readers   []changeReader // one per window
+	words     []uint64
 }
 
-func (h *History) newFamilyReader(i int) *familyReader {
-	f := &familyReader{Family: &h.families[i], history: h, index: i}
-	for k := range h.segments {
-		begin := h.segments[k].begin
+func (rec *Recording) newFamilyReader(i int) *familyReader {
+	f := &familyReader{Family: &rec.families[i], recording: rec, index: i}
+	for k := range rec.windows {
+		begin := rec.windows[k].begin
 		if i > 0 {
-			begin = h.segments[k].ends[i-1]
+			begin = rec.windows[k].ends[i-1]
 		}
-		f.readers = append(f.readers, h.newReader(begin, h.segments[k].ends[i], 64<<10))
+		f.readers = append(f.readers, rec.newReader(begin, rec.windows[k].ends[i], 64<<10))
 	}
 	return f
 }
@@ -258,7 +258,7 @@ func (h *History) newFamilyReader(i int) *familyReader {
 func (r *familyReader) eachRun(i int, f func(from, to int, words []uint64) error) (err error) {
 	first := 0
 	for k := range r.readers {
-		at := &r.history.segments[k]
+		at := &r.recording.windows[k]
 		in := &r.readers[k]
 		if i < at.seriesCounts[r.index] {
 			begin := -1
@@ -286,11 +286,11 @@ func (r *familyReader) eachRun(i int, f func(from, to int, words []uint64) error
 }
 
 // stepTimes returns the time of each step in Unix milliseconds.
-func (h *History) stepTimes() []int64 {
-	list := make([]int64, 0, h.Steps)
-	for _, s := range h.segments {
+func (rec *Recording) stepTimes() []int64 {
+	list := make([]int64, 0, rec.Steps)
+	for _, s := range rec.windows {
 		for i := range s.steps {
-			list = append(list, (s.first+int64(i)*h.step)*1000)
+			list = append(list, (s.first+int64(i)*rec.step)*1000)
 		}
 	}
 	return list
