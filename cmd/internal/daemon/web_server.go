@@ -1,0 +1,117 @@
+package daemon
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"log/slog"
+	"net"
+	"net/http"
+	"sync"
+	"sync/atomic"
+	"syscall"
+
+	toolkit "github.com/prometheus/exporter-toolkit/web"
+
+	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
+	"github.com/bot-exporter/bot-exporter/exporter/engine"
+	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/web"
+)
+
+// combinedHealth wraps the engine so that the process is healthy only if the embedded NATS server
+// is healthy too.
+type combinedHealth struct {
+	web.Engine
+	broker interface{ Healthy() bool }
+}
+
+func (h combinedHealth) Healthy() bool { return h.Engine.Healthy() && h.broker.Healthy() }
+
+// configurePages sets the web options that depend on other components. It returns the history fill that /report waits for, if any.
+func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *historyFill) {
+	o := &d.webOptions
+	o.Log = d.log.Logger
+	o.Windows = d.cfg.KPIs.Session.Windows
+	o.ReportFlags = cli.StoragePathFlag(d.storagePath)
+	if d.httpReload {
+		o.Reload = func() (string, error) { return d.reloadConfig(eng) }
+	}
+	client := d.nats
+	if d.broker != nil {
+		client = jetstream.Config{URLs: []string{d.broker.URL()}}
+		o.Storage = func() *web.StorageProblem { return storageProblem(d.broker.Usage(), d.source.Stream) }
+	}
+	o.ConnectionFlags = cli.ConnectionFlags(cli.WithAbsolutePaths(client), d.source)
+	o.Report, fill = d.newReporter(eng, store) // needs o.ConnectionFlags
+	return fill
+}
+
+// startWebServer serves /metrics and the other pages, and notifies systemd once the server accepts connections.
+func (d *daemon) startWebServer(ctx context.Context, background *tasks, eng *engine.Engine) *http.Server {
+	log := d.log.Logger
+	combined := combinedHealth{eng, d.broker}
+	server := web.NewServer(web.Handler(combined, d.webOptions), log)
+	listening := make(chan struct{}) // closed once the web server accepts connections
+	markListening := sync.OnceFunc(func() { close(listening) })
+	server.BaseContext = func(net.Listener) context.Context {
+		markListening()
+		return context.Background()
+	}
+	background.Go(func() {
+		listen := func() error { return toolkit.ListenAndServe(server, d.webFlags, log) }
+		if d.listener != nil {
+			listen = func() error { return toolkit.Serve(d.listener, server, d.webFlags, log) }
+		}
+		if err := listen(); !errors.Is(err, http.ErrServerClosed) {
+			if errors.Is(err, syscall.EADDRINUSE) {
+				err = fmt.Errorf("%w; check whether bot-exporter is already running, or choose another address with --web.listen-address", err)
+			}
+			background.fail(fmt.Errorf("web server failed: %w", err))
+		}
+	})
+	background.Go(func() { notifySystemd(ctx, listening, combined, log) })
+	if reporter := d.webOptions.Report; reporter != nil {
+		background.Go(func() {
+			<-ctx.Done()
+			reporter.Close()
+		})
+	}
+	return server
+}
+
+func stopWebServer(server *http.Server) {
+	ctx, done := context.WithTimeout(context.Background(), cli.ShutdownTimeout)
+	defer done()
+	if server.Shutdown(ctx) != nil {
+		_ = server.Close() // Abort scrapes that are still running.
+	}
+}
+
+// serveProfiles starts the debug server, which serves pprof profiles and the most recently rejected
+// events. The returned function stops it. The server does not stop with a context, so that profiles
+// are also available during startup and shutdown.
+func serveProfiles(address string, log *slog.Logger, eng *atomic.Pointer[engine.Engine]) (end func(), err error) {
+	listener, err := web.ListenLoopback(address)
+	if err != nil {
+		return nil, fmt.Errorf("--debug.listen-address: %w; use a free loopback address, such as 127.0.0.1:6060", err)
+	}
+	server := web.NewDebugServer(log, func() []engine.Rejected {
+		if e := eng.Load(); e != nil {
+			return e.Rejects()
+		}
+		return []engine.Rejected{}
+	})
+	done := make(chan struct{})
+	go func() {
+		defer close(done)
+		if err := server.Serve(listener); !errors.Is(err, http.ErrServerClosed) {
+			log.Error("debug server failed", "err", err)
+		}
+	}()
+	log.Info("started debug server", "address", listener.Addr().String())
+	return func() {
+		_ = server.Close()
+		<-done
+	}, nil
+}
