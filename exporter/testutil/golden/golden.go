@@ -80,17 +80,50 @@ func read(t testing.TB, path, content string, overwrite bool) string {
 	return string(data)
 }
 
-// Diff returns the differences between want and got, truncated to a length that fits in a test log.
+// Diff returns the lines in which want and got differ, truncated to a length that fits in a test log.
 func Diff(want, got string) string {
-	diff := "(-want +got)\n" + cmp.Diff(want, got)
-	lines := strings.Split(strings.TrimSuffix(diff, "\n"), "\n")
-	if len(lines) > maxDiffLines {
-		lines = append(lines[:maxDiffLines], fmt.Sprintf("(%d more lines)", len(lines)-maxDiffLines))
+	var r lineReporter
+	cmp.Equal(strings.Split(want, "\n"), strings.Split(got, "\n"), cmp.Reporter(&r))
+	if omitted := len(r.lines) - maxDiffLines; omitted > 0 {
+		r.lines = append(r.lines[:maxDiffLines], fmt.Sprintf("(%d more lines)", omitted))
 	}
-	for i, line := range lines {
-		if len(line) > maxLineBytes {
-			lines[i] = strings.ToValidUTF8(line[:maxLineBytes], "") + "..."
-		}
+	return "(-want +got)\n" + strings.Join(r.lines, "\n")
+}
+
+// lineReporter collects the differences between two slices of lines. Unlike cmp.Diff, it never splits a line.
+type lineReporter struct {
+	step  cmp.SliceIndex
+	lines []string
+}
+
+func (r *lineReporter) PushStep(step cmp.PathStep) { r.step, _ = step.(cmp.SliceIndex) }
+
+func (*lineReporter) PopStep() {}
+
+func (r *lineReporter) Report(result cmp.Result) {
+	if result.Equal() {
+		return
 	}
-	return strings.Join(lines, "\n")
+	want, got := r.step.Values()
+	wantIndex, gotIndex := r.step.SplitKeys()
+	if want.IsValid() {
+		r.lines = append(r.lines, fmt.Sprintf("-%d: %s", wantIndex+1, shorten(want.String(), got.String())))
+	}
+	if got.IsValid() {
+		r.lines = append(r.lines, fmt.Sprintf("+%d: %s", gotIndex+1, shorten(got.String(), want.String())))
+	}
+}
+
+// shorten cuts a long line down to the part around its first difference from the other line.
+func shorten(line, other string) string {
+	if len(line) <= maxLineBytes {
+		return line
+	}
+	same := 0
+	for same < min(len(line), len(other)) && line[same] == other[same] {
+		same++
+	}
+	start := max(0, same-maxLineBytes/2)
+	end := min(len(line), start+maxLineBytes)
+	return "..." + strings.ToValidUTF8(line[start:end], "") + "..."
 }

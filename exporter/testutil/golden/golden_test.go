@@ -59,3 +59,11 @@ func TestDiffOfLargeOutputsIsShort(t *testing.T) {
 	diff := Diff(strings.Repeat("y\n", 1000), strings.Repeat(strings.Repeat("x", 1000)+"\n", 1000))
 	require.Less(t, len(diff), 30_000)
 }
+
+func TestDiffShowsWholeLines(t *testing.T) {
+	name := strings.Repeat("long name ", 10)
+	require.Equal(t, "(-want +got)\n-2: "+name+"1234\n+2: "+name+"1284", Diff("a\n"+name+"1234\nb", "a\n"+name+"1284\nb"))
+	require.Equal(t, "(-want +got)\n+2: new", Diff("a\nb\nc", "a\nnew\nb\nc"))
+	padding := strings.Repeat(name, 10)
+	require.Regexp(t, "1234.*\n.*1284", Diff(padding+"1234"+padding, padding+"1284"+padding))
+}
