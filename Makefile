@@ -65,9 +65,9 @@ go_build = GOGC=400 CGO_ENABLED=0 $(GO) build
 .PHONY: go
 go:
 	@needs=$$(sed -n 's/^go \([0-9]*\.[0-9]*\).*/\1/p' go.mod); \
-	if ! command -v $(GO) > /dev/null; then echo "this needs Go $$needs, and there is none here: https://go.dev/dl" >&2; exit 1; fi; \
+	if ! command -v $(GO) > /dev/null; then echo "Go is not installed; install Go $$needs or later from https://go.dev/dl" >&2; exit 1; fi; \
 	has=$$(cd / && GOFLAGS= GOTOOLCHAIN=local $(GO) env GOVERSION | sed 's/^go//'); \
-	if [ "$$(printf '%s\n' 1.21 "$$has" | sort -V | head -1)" != 1.21 ]; then echo "this needs Go $$needs, and here is $$has: https://go.dev/dl" >&2; exit 1; fi
+	if [ "$$(printf '%s\n' 1.21 "$$has" | sort -V | head -1)" != 1.21 ]; then echo "Go $$has is too old; install Go $$needs or later from https://go.dev/dl" >&2; exit 1; fi
 
 .PHONY: build
 build: go ## Build static, reproducible binaries into bin/ (default)

@@ -42,7 +42,10 @@ func healthCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 2, err
 		}
-		return 0, checkHealth(ctx, client, target.String(), *timeout, std)
+		if err := checkHealth(ctx, client, target.String(), *timeout, std); err != nil {
+			return 1, err
+		}
+		return 0, nil
 	}
 }
 

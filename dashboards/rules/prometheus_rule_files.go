@@ -146,8 +146,11 @@ func (a *Alert) prometheusRule(cfg Config) rule {
 	r.Annotations["description"] += a.Cause + a.whyCommand()
 	// Only Prometheus alerts need a time range in the link. Grafana-managed alerts already link to
 	// their panel at the time of firing.
-	r.Annotations["dashboard_url"] += map[bool]string{true: "?", false: "&"}[len(a.Dashboard) == 0] +
-		"from=" + cmp.Or(a.linkStart, linkStartFor(a.period)) + "&to=now"
+	separator := "&"
+	if len(a.Dashboard) == 0 {
+		separator = "?"
+	}
+	r.Annotations["dashboard_url"] += separator + "from=" + cmp.Or(a.linkStart, linkStartFor(a.period)) + "&to=now"
 	if cfg.ConversationsURL != "" && len(a.Dashboard) >= len(perBot) {
 		r.Annotations["conversations_url"] = withLabelTemplates(cfg.ConversationsURL)
 	}

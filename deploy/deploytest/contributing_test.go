@@ -37,11 +37,11 @@ func TestContributingGuideNamesExistingFiles(t *testing.T) {
 func TestMakeExplainsMissingOrOldGo(t *testing.T) {
 	old := filepath.Join(t.TempDir(), "go")
 	require.NoError(t, os.WriteFile(old, []byte("#!/bin/sh\necho go1.19.8\n"), 0o755))
-	for program, says := range map[string]string{old: "and here is 1.19.8: https://go.dev/dl", old + "/none": "and there is none here: https://go.dev/dl"} {
+	for program, says := range map[string]string{old: "Go 1.19.8 is too old", old + "/none": "Go is not installed"} {
 		t.Run(says, func(t *testing.T) {
 			text, err := exec.Command("make", "-C", root, "build", "GO="+program).CombinedOutput()
 			require.Error(t, err)
-			assert.Regexp(t, `this needs Go 1\.\d+, `+says, string(text))
+			assert.Regexp(t, says+`; install Go 1\.\d+ or later from https://go.dev/dl`, string(text))
 		})
 	}
 }
