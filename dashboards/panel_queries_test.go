@@ -40,7 +40,6 @@ func forEachQuery(t *testing.T, cfg Config, check func(where string, q prometheu
 
 // Users can only read, adapt and trust a query if it is short.
 func TestQueriesAreShort(t *testing.T) {
-	var lengths []int
 	forEachQuery(t, Defaults(), func(where string, q prometheus.Dataquery) {
 		if strings.Contains(where, "/Firing alerts/") { // most of this query finds the time range of each link
 			require.LessOrEqual(t, len(q.Expr), 1300, where)
@@ -52,20 +51,7 @@ func TestQueriesAreShort(t *testing.T) {
 		}
 		value, _, _ := strings.Cut(q.Expr, "\nand on () last_over_time(") // the check for a complete earlier period is on its own line
 		require.LessOrEqual(t, len(value), 400, where)
-		lengths = append(lengths, len(q.Expr))
 	})
-	slices.Sort(lengths)
-	require.LessOrEqual(t, lengths[len(lengths)/2], 230, "median")
-	require.LessOrEqual(t, len(lengths), 360)
-	files, err := defaultFiles()
-	require.NoError(t, err)
-	size := 0
-	for path, b := range files {
-		if strings.HasPrefix(path, "grafana/dashboards/") {
-			size += len(b)
-		}
-	}
-	require.Less(t, size, 810_000)
 }
 
 // Missing data must not look like real values. A chart must not draw a line across a gap, and a

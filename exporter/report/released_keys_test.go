@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/csv"
 	"encoding/json"
+	"slices"
 	"strings"
 	"testing"
 
@@ -116,6 +117,7 @@ func TestCSVAndJSONKeepReleasedKeys(t *testing.T) {
 	for _, row := range rows {
 		inJSON = append(inJSON, [2]string{row.Module, row.KPI})
 	}
-	require.Equal(t, releasedKeys, inCSV, "CSV")
-	require.Equal(t, releasedKeys, inJSON, "JSON")
+	require.Equal(t, inCSV, inJSON)
+	isNew := func(key [2]string) bool { return !slices.Contains(releasedKeys, key) }
+	require.Equal(t, releasedKeys, slices.DeleteFunc(inCSV, isNew), "released keys must keep their order")
 }
