@@ -34,6 +34,7 @@ require (
 	github.com/stretchr/testify v1.12.1 // tests: assertions
 	go.opentelemetry.io/proto/otlp v1.11.0 // the OTLP messages that the receiver accepts
 	go.uber.org/goleak v1.3.0 // tests: detects leaked goroutines
+	go.yaml.in/yaml/v2 v2.4.4 // measures rules as the Prometheus Operator does
 	go.yaml.in/yaml/v3 v3.0.5 // configuration files
 	golang.org/x/crypto v0.58.0 // tests: password hashes for web.yml
 	golang.org/x/sync v0.24.0 // a weighted semaphore that limits the memory for decompression
@@ -91,7 +92,6 @@ require (
 	go.uber.org/atomic v1.11.0 // indirect
 	go.uber.org/multierr v1.11.0 // indirect
 	go.uber.org/zap v1.28.0 // indirect
-	go.yaml.in/yaml/v2 v2.4.4 // indirect
 	golang.org/x/exp v0.0.0-20260709172345-9ea1abe57597 // indirect
 	golang.org/x/net v0.60.0 // indirect
 	golang.org/x/oauth2 v0.37.0 // indirect

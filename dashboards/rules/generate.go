@@ -144,7 +144,11 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	// The optional groups come last, because the Helm chart omits them by cutting off the end of the
 	// PrometheusRule. Their file is written even if it is empty, so that it replaces an older copy.
 	add("recorded", optionalGroups(cfg, list))
-	w.yaml(operatorFile, fmt.Sprintf(generatedHeader, "../prometheus/"), operatorManifest(cfg, all))
+	objects, err := operatorObjects(cfg, all)
+	if err != nil {
+		return nil, fmt.Errorf("failed to generate %s: %w", operatorFile, err)
+	}
+	w.yaml(operatorFile, fmt.Sprintf(generatedHeader, "../prometheus/"), objects...)
 	w.yaml(grafanaFile, fmt.Sprintf(generatedHeader, "../../../prometheus/"), grafanaProvisioning(cfg, alerts))
 	documentedAlerts, err := documentedRules(cfg)
 	if err != nil {
@@ -181,11 +185,13 @@ type fileWriter struct {
 	err error
 }
 
-func (w *fileWriter) yaml(path, head string, v any) {
+func (w *fileWriter) yaml(path, head string, documents ...any) {
 	b := bytes.NewBufferString(head)
 	e := yaml.NewEncoder(b)
 	e.SetIndent(2)
-	w.put(path, b, e.Encode(v))
+	for _, d := range documents {
+		w.put(path, b, e.Encode(d))
+	}
 }
 
 func (w *fileWriter) put(path string, b *bytes.Buffer, err error) {

@@ -1,12 +1,16 @@
 package rules
 
 import (
+	"bytes"
+	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+	kubernetes "sigs.k8s.io/yaml"
 )
 
 func TestDisabledAlertsLeaveFilesThatReplaceTheShippedFiles(t *testing.T) {
@@ -19,12 +23,37 @@ func TestDisabledAlertsLeaveFilesThatReplaceTheShippedFiles(t *testing.T) {
 	shipped, err := defaultFiles()
 	require.NoError(t, err)
 	require.Equal(t, slices.Sorted(maps.Keys(shipped)), slices.Sorted(maps.Keys(files)))
+	require.Empty(t, SizeWarnings(shipped))
 	var traffic ruleFile
 	require.NoError(t, yaml.Unmarshal(files[rulesDir+"bot-traffic.yml"], &traffic))
 	require.Empty(t, traffic.Groups)
 }
 
-func TestRulesBeyondTheOperatorLimitCauseAWarning(t *testing.T) {
-	require.Empty(t, SizeWarnings(map[string][]byte{operatorFile: make([]byte, 512*1024)}))
-	require.Len(t, SizeWarnings(map[string][]byte{operatorFile: make([]byte, 512*1024+1)}), 1)
+func TestManyOverridesAreSplitIntoObjectsThatTheOperatorAccepts(t *testing.T) {
+	settings := "overrides:\n"
+	for i := range 20 {
+		settings += fmt.Sprintf("- {bot: b%d, alerts: {BotHandoverRateHigh: {severity: critical}, BotChatsAbandoned: {severity: critical}}}\n", i)
+	}
+	cfg := Defaults()
+	require.NoError(t, yaml.Unmarshal([]byte(settings), &cfg))
+	files, err := Generate(cfg)
+	require.NoError(t, err)
+	var names []any
+	for text := range bytes.SplitSeq(files[operatorFile], []byte("\n---\n")) {
+		var object struct{ Metadata, Spec map[string]any }
+		require.NoError(t, yaml.Unmarshal(text, &object))
+		spec, err := kubernetes.Marshal(object.Spec)
+		require.NoError(t, err)
+		require.LessOrEqual(t, len(spec), 524_288)
+		names = append(names, object.Metadata["name"])
+	}
+	require.Equal(t, []any{"bot-exporter", "bot-exporter-2"}, names)
+	require.Len(t, SizeWarnings(files), 1)
+	rules := 0
+	for path, text := range files {
+		if strings.HasPrefix(path, rulesDir) {
+			rules += bytes.Count(text, []byte(" expr: "))
+		}
+	}
+	require.Equal(t, rules, bytes.Count(files[operatorFile], []byte(" expr: ")))
 }

@@ -196,28 +196,6 @@ func (a *Alert) annotations(cfg Config, labels string, text func(string) string)
 	}
 }
 
-// prometheusRule is the Prometheus Operator's PrometheusRule resource.
-type prometheusRule struct {
-	APIVersion string   `yaml:"apiVersion"`
-	Kind       string   `yaml:"kind"`
-	Metadata   metadata `yaml:"metadata"`
-	Spec       ruleFile `yaml:"spec"`
-}
-
-type metadata struct {
-	Name      string            `yaml:"name"`
-	Namespace string            `yaml:"namespace,omitempty"`
-	Labels    map[string]string `yaml:"labels,omitempty"`
-}
-
-func operatorManifest(cfg Config, groups []group) prometheusRule {
-	return prometheusRule{
-		APIVersion: "monitoring.coreos.com/v1", Kind: "PrometheusRule",
-		Metadata: metadata{Name: "bot-exporter", Namespace: cfg.Namespace, Labels: cfg.Labels},
-		Spec:     ruleFile{groups},
-	}
-}
-
 // Names that Kubernetes accepts.
 var (
 	labelName     = regexp.MustCompile(`^([a-z0-9]([-a-z0-9.]{0,251}[a-z0-9])?/)?[A-Za-z0-9]([-A-Za-z0-9_.]{0,61}[A-Za-z0-9])?$`)
