@@ -116,4 +116,4 @@ log:
 checkpoint:
   # Maximum time between checkpoints while messages are arriving, such as 30s. A checkpoint saves
   # the exporter's state to disk.
-  interval: 30s
+  interval: 2m

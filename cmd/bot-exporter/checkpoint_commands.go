@@ -90,7 +90,7 @@ func backupCommand(app *kingpin.Application) (string, cli.Command) {
 		"The backup is a tar archive that contains the newest intact checkpoint (the exporter's saved state), the report history and the "+
 		"pseudonymization key. If you keep the key outside the data directory with --users.key-file, back up that file separately. "+
 		"It is safe to run this command while the exporter is running.\n\n"+
-		"By default, the exporter writes a checkpoint every 30 seconds, so the backup may lack the newest events. To include all "+
+		"By default, the exporter writes a checkpoint every two minutes, so the backup may lack the newest events. To include all "+
 		"counted events, stop the exporter first. The command prints the checkpoint's position in the stream to standard error.")
 	dir := cmd.Flag("storage.path", "Data directory of the exporter.").Default("data").String()
 	return cmd.FullCommand(), func(_ context.Context, std cli.Stdio) (int, error) {
@@ -124,7 +124,7 @@ func printSkipped(w io.Writer, err error) {
 func describeBackup(w io.Writer, info storage.BackupInfo) {
 	if info.Seq == 0 {
 		fmt.Fprintln(w, "warning: backed up the checkpoint at sequence 0, which includes no events; if events have arrived, wait "+
-			"for the next checkpoint (every 30s by default) or stop the exporter, and then back up again")
+			"for the next checkpoint (every 2m by default) or stop the exporter, and then back up again")
 	} else {
 		fmt.Fprintf(w, "backed up the checkpoint at sequence %d, which includes the events stored until %s\n",
 			info.Seq, time.Unix(0, info.Time).UTC().Format(time.RFC3339))

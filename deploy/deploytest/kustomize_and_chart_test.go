@@ -192,7 +192,7 @@ func TestChartDefaultsMatchManifests(t *testing.T) {
 + StatefulSet` + pod + `[bot-exporter].args: --nats.create-replicas=auto
 + StatefulSet` + pod + `[bot-exporter].args: --time.zone=UTC
 + StatefulSet` + pod + `[bot-exporter].args: --on-stream-mismatch=resume
-+ StatefulSet` + pod + `[bot-exporter].args: --checkpoint.interval=30s
++ StatefulSet` + pod + `[bot-exporter].args: --checkpoint.interval=2m
 + StatefulSet` + pod + `[bot-exporter].args: --web.listen-address=:9850
 + StatefulSet` + pod + `[bot-exporter].args: --log.level=info
 + StatefulSet` + pod + `[bot-exporter].args: --log.format=logfmt

@@ -64,7 +64,7 @@ func Defaults() Config {
 		OnMismatch: Resume,
 
 		LogLevel:           "info",
-		CheckpointInterval: 30 * time.Second,
+		CheckpointInterval: 2 * time.Minute, // each checkpoint rewrites all users; BotCheckpointStale allows five minutes
 		CheckpointMessages: 5_000_000,
 		WatchInterval:      14 * time.Second, // two stream checks, 0.5 s apart, must detect deleted messages within 15 s
 	}

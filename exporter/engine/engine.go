@@ -139,6 +139,7 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 	start := time.Now()
 	e.mu.Lock()
 	defer e.mu.Unlock()
+	finishedDays := len(e.recorder.Finished())
 	for i := range b.Messages {
 		m := &b.Messages[i]
 		if m.Seq <= e.position.Seq {
@@ -169,6 +170,9 @@ func (e *Engine) applyBatch(b *decodedBatch) {
 	e.recordProgress(b.Batch)
 	e.warnIfBaselinesFull()
 	e.checkpointer.applied(e.position.Seq)
+	if e.status.CaughtUp && len(e.recorder.Finished()) > finishedDays {
+		e.checkpointer.trigger() // Scheduled reports read the finished day from disk soon after midnight.
+	}
 	e.metrics.batchDuration.Observe(time.Since(start).Seconds())
 }
 

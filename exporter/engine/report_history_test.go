@@ -67,6 +67,16 @@ func TestHistorySurvivesFailuresOfTheStore(t *testing.T) {
 	}
 }
 
+func TestAFinishedDayIsStoredWithoutWaitingForTheInterval(t *testing.T) {
+	t.Parallel()
+	messages, store := messagesOfDays(), &memoryStore{}
+	broker := newBroker(slices.Clone(messages[:1]))
+	r := run(t, testConfig(), broker, store)
+	r.waitFor("the first checkpoint is written", func() bool { return store.attempts() > 0 })
+	broker.publish(messages[1:]...)
+	r.waitFor("the days are stored", func() bool { return len(store.storedDays()) == 3 })
+}
+
 func TestARestoredExporterRepairsTheDaysOfAnEmptyExporter(t *testing.T) {
 	t.Parallel()
 	messages := messagesOfDays()

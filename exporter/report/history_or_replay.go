@@ -29,7 +29,7 @@ func (h *HistorySource) NeedsReplay(p Period, extent func() (stream.Extent, erro
 		endsBefore(p.To.Add(-lagTolerance(p.TimeRange))):
 		neededSince = bothPeriods.From
 	case endsBefore(p.To):
-		neededSince = epoch // The last seconds matter less than the earlier visits, which tell new users from returning users.
+		neededSince = epoch // The last minutes matter less than the earlier visits, which tell new users from returning users.
 	default:
 		return false
 	}

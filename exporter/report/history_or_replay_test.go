@@ -8,12 +8,13 @@ import (
 
 	"github.com/stretchr/testify/assert"
 
+	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 )
 
 func TestStreamIsReplayedOnlyIfItGivesABetterReport(t *testing.T) {
 	const never = 0
-	justAfter := inDecember(12).Add(time.Minute) // the history ends on 12 December at midnight
+	justAfter := inDecember(12).Add(config.Defaults().CheckpointInterval) // the history ends on 12 December at midnight
 	for name, c := range map[string]struct {
 		from, to    string
 		now         time.Time
@@ -22,7 +23,7 @@ func TestStreamIsReplayedOnlyIfItGivesABetterReport(t *testing.T) {
 		latestStart float64 // the last day of December on which the stream may start
 	}{
 		"complete":                 {from: "2026-12-10 12:00", to: "2026-12-11 12:00", now: justAfter, latestStart: never},
-		"lacks the last minute":    {from: "1d", now: justAfter, latestStart: 7},
+		"lacks one interval":       {from: "1d", now: justAfter, latestStart: 7},
 		"lacks the last hour":      {from: "1d", now: justAfter.Add(time.Hour), latestStart: 10},
 		"lacks the whole period":   {from: "1d", now: inDecember(13.5), latestStart: 12},
 		"live with a backlog":      {from: "1d", now: justAfter, live: true, latestStart: never},

@@ -55,7 +55,7 @@ func (f *SettingFlags) StoragePath() string { return *f.storagePath }
 // checkpoint interval.
 func (f *SettingFlags) AddRuntimeFlags(c FlagSet, logs *LogFlags) {
 	f.Values["log.level"] = logs.Level
-	f.Values["checkpoint.interval"] = c.Flag("checkpoint.interval", config.Help("checkpoint.interval")).Default("30s").String()
+	f.Values["checkpoint.interval"] = c.Flag("checkpoint.interval", config.Help("checkpoint.interval")).Default("2m").String()
 }
 
 // Config returns the effective configuration. The configuration file overrides the flags, which

@@ -98,7 +98,7 @@ timeZone: UTC
 onStreamMismatch: resume
 # -- Maximum time between checkpoints, which are snapshots of the exporter's state. After a crash, the exporter loads
 # the last checkpoint and replays the events that followed it.
-checkpointInterval: 30s
+checkpointInterval: 2m
 log:
   # -- Minimum log level: debug, info, warn or error.
   level: info

@@ -61,7 +61,7 @@ func TestStateAfterKillsEqualsUninterruptedReplay(t *testing.T) {
 		}
 		time.Sleep(time.Duration(5+random.IntN(495)) * time.Millisecond) // kill at a random moment
 		require.Equal(t, -1, d.Stop(syscall.SIGKILL), d)
-		d.start("--checkpoint.interval=" + []string{"30s", "20ms", "150ms"}[i%3])
+		d.start("--checkpoint.interval=" + []string{"2m", "20ms", "150ms"}[i%3])
 		publishing.Wait()
 	}
 	d.Applied(b.sent)
