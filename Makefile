@@ -367,6 +367,7 @@ bench: $(TOOLS)/nats-server ## Measure speed, freshness, scrapes and memory
 	$(GO) test -run '^$$' -bench LargeChatLog -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench 'Scrape$$/^100000$$' ./exporter/web
+	$(GO) test -run '^$$' -bench Encoders ./exporter/expose
 	$(GO) test -run '^$$' -bench Receive -benchtime 20000x ./exporter/receive
 	NATS_SERVER=$< $(GO) test -run '^$$' -bench Chats -benchtime 1x -timeout 30m ./exporter/receive
 

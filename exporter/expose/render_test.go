@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"math"
+	"net/http/httptest"
 	"regexp"
 	"slices"
 	"strconv"
@@ -13,6 +14,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 	processes "github.com/prometheus/client_golang/prometheus/collectors"
+	"github.com/prometheus/client_golang/prometheus/promhttp"
 	dto "github.com/prometheus/client_model/go"
 	"github.com/prometheus/common/expfmt"
 	"github.com/stretchr/testify/require"
@@ -357,4 +359,30 @@ func TestHistogramsEqualLibrary(t *testing.T) {
 		require.Equal(t, have.GetSampleCount(), have.Bucket[len(have.Bucket)-1].GetCumulativeCount())
 		require.True(t, proto.Equal(want, have), "want %s\nhave %s", want, have)
 	})
+}
+
+// BenchmarkEncoders renders the same text response with this package and with promhttp.
+func BenchmarkEncoders(b *testing.B) {
+	set := collectors.New(collectors.Defaults())
+	start := time.Unix(1_800_000_000, 0)
+	for at, e := range simulate.New(simulate.Config{Seed: 1, Start: start}).Until(start.Add(24 * time.Hour)) {
+		set.Apply(at.UnixNano(), e, nil)
+	}
+	var own, library string
+	b.Run("expose", func(b *testing.B) {
+		var f scraper
+		for b.Loop() {
+			own = render(b, f.read(set, set.Clock()), Options{Format: expfmt.NewFormat(expfmt.TypeTextPlain)})
+		}
+	})
+	b.Run("promhttp", func(b *testing.B) {
+		gather := func() ([]*dto.MetricFamily, error) { return libraryFamilies(set, set.Clock()), nil }
+		handler := promhttp.HandlerFor(prometheus.GathererFunc(gather), promhttp.HandlerOpts{})
+		for b.Loop() {
+			response := httptest.NewRecorder()
+			handler.ServeHTTP(response, httptest.NewRequest("GET", "/metrics", nil))
+			library = response.Body.String()
+		}
+	})
+	require.Equal(b, library, own)
 }

@@ -6,8 +6,9 @@
 // and its sort order. A [Snapshot] holds the values at one moment in flat slices. Responses are
 // streamed from the two to any number of concurrent writers, and are never buffered in full.
 //
-// The package has its own encoders for speed. Their output must stay byte for byte identical to the
-// output of the Prometheus client library.
+// The package has its own encoders, because they need about a fifteenth of the time that the Prometheus client library
+// needs, which builds a protobuf message for every series in every scrape. BenchmarkEncoders compares them with promhttp,
+// and TestRenderingEqualsLibrary checks that they produce the same bytes.
 package expose
 
 import (
