@@ -1,6 +1,7 @@
 package report
 
 import (
+	"fmt"
 	"io"
 	"runtime"
 	"syscall"
@@ -21,8 +22,19 @@ const benchChatsPerDay = 30_000
 
 var benchStart = time.Date(2024, 12, 25, 0, 0, 0, 0, time.UTC)
 
-func benchSimulator() *simulate.Simulator {
-	return simulate.New(simulate.Config{Seed: 1, Start: benchStart, ChatsPerHour: benchChatsPerDay / 24, Users: 1_000_000})
+func benchSimulator(bots int) *simulate.Simulator {
+	cfg := simulate.Config{Seed: 1, Start: benchStart, ChatsPerHour: benchChatsPerDay / 24, Users: 1_000_000}
+	for i := range bots {
+		cfg.Bots = append(cfg.Bots, simulate.Bot{Name: fmt.Sprint("bot", i), Role: simulate.Role(i % 2)})
+	}
+	return simulate.New(cfg)
+}
+
+// forEachSize runs a benchmark with the same traffic spread over few and many series.
+func forEachSize(b *testing.B, run func(*testing.B, *simulate.Simulator)) {
+	for _, bots := range []int{2, 40} {
+		b.Run(fmt.Sprint("bots=", bots), func(b *testing.B) { run(b, benchSimulator(bots)) })
+	}
 }
 
 // cpuTime returns the CPU time that the process has used, which includes the garbage collector.
@@ -32,9 +44,11 @@ func cpuTime(b *testing.B) time.Duration {
 	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
-// BenchmarkHistoryReport renders all formats, as /report does, from two years of history with two bots. Simulating these
+// BenchmarkHistoryReport renders all formats, as /report does, from two years of history. Simulating these
 // 22 million chats takes several minutes.
-func BenchmarkHistoryReport(b *testing.B) {
+func BenchmarkHistoryReport(b *testing.B) { forEachSize(b, benchmarkHistoryReport) }
+
+func benchmarkHistoryReport(b *testing.B, sim *simulate.Simulator) {
 	cfg, now := collectors.Defaults(), time.Date(2027, 1, 4, 15, 7, 0, 0, time.UTC)
 	set := collectors.New(cfg)
 	recorder, size := history.NewRecorder(set, time.UTC), 0
@@ -47,7 +61,6 @@ func BenchmarkHistoryReport(b *testing.B) {
 			recorder.Stored(f.Label)
 		}
 	}
-	sim := benchSimulator()
 	for day := benchStart; day.Before(now); day = day.AddDate(0, 0, 1) {
 		for at, e := range sim.Until(day) {
 			set.Apply(at.UnixNano(), e, nil)
@@ -55,6 +68,7 @@ func BenchmarkHistoryReport(b *testing.B) {
 		store(recorder.Finished())
 	}
 	store(recorder.Unstored(now.UnixNano()))
+	series := metric.Samples(set.Families())
 	set, recorder, sim = nil, nil, nil //nolint:wastedassign // the state must not slow down the garbage collector
 	for _, c := range []struct{ name, from, to string }{
 		{"today", "today", ""}, {"week", "", ""}, {"month", "now-1M/M", "now-1M/M"}, {"year", "2026-01", "2026-12"},
@@ -71,15 +85,18 @@ func BenchmarkHistoryReport(b *testing.B) {
 			}
 			b.ReportMetric((cpuTime(b)-start).Seconds()/float64(b.N), "cpu-s/op")
 			b.ReportMetric(float64(size)/float64(len(h.Files))*365/1e6, "MB/year")
+			b.ReportMetric(float64(series), "series")
 		})
 	}
 }
 
 // BenchmarkRecording decodes and counts the same days with and without a history, in turns.
-func BenchmarkRecording(b *testing.B) {
+func BenchmarkRecording(b *testing.B) { forEachSize(b, benchmarkRecording) }
+
+func benchmarkRecording(b *testing.B, sim *simulate.Simulator) {
 	plain, followed := collectors.New(collectors.Defaults()), collectors.New(collectors.Defaults())
 	recorder := history.NewRecorder(followed, time.UTC)
-	reportAddedCPU(b, plain, followed, func() {
+	reportAddedCPU(b, sim, plain, followed, func() {
 		for _, f := range recorder.Finished() {
 			_, _ = f.Read()
 			recorder.Stored(f.Label)
@@ -91,14 +108,13 @@ func BenchmarkRecording(b *testing.B) {
 func BenchmarkBaselines(b *testing.B) {
 	plain, learning := collectors.New(collectors.Defaults()), collectors.New(collectors.Defaults())
 	plain.StopBaselines()
-	reportAddedCPU(b, plain, learning, func() {})
+	reportAddedCPU(b, benchSimulator(2), plain, learning, func() {})
 	b.ReportMetric(100*(float64(metric.Samples(learning.Families()))/float64(plain.Samples())-1), "%series-added")
 }
 
 // reportAddedCPU lets two Sets take turns at counting the same events, one day for each iteration.
-func reportAddedCPU(b *testing.B, plain, other *collectors.Set, afterBatch func()) {
+func reportAddedCPU(b *testing.B, sim *simulate.Simulator, plain, other *collectors.Set, afterBatch func()) {
 	b.Helper()
-	sim := benchSimulator()
 	events := config.Defaults().Events
 	decoder := event.NewDecoder(events)
 	var spent [2]time.Duration
@@ -125,6 +141,6 @@ func reportAddedCPU(b *testing.B, plain, other *collectors.Set, afterBatch func(
 			}
 		}
 	}
-	b.ReportMetric(spent[0].Seconds()/float64(b.N), "counting-cpu-s/day")
+	b.ReportMetric((spent[1]-spent[0]).Seconds()/float64(b.N), "added-cpu-s/day")
 	b.ReportMetric(100*(spent[1].Seconds()/spent[0].Seconds()-1), "%added")
 }
