@@ -19,10 +19,9 @@ func TestContributingGuideNamesExistingFiles(t *testing.T) {
 		_, err := os.Stat(filepath.Join(root, name))
 		assert.NoError(t, err)
 	}
-	_, picture, _ := strings.Cut(guide, "```mermaid\n")
-	picture, _, _ = strings.Cut(picture, "\n```")
+	pictures := regexp.MustCompile("(?s)```mermaid.*?```").FindAllString(guide, -1)
 	dir, files := "", 0
-	for line := range strings.Lines(picture) {
+	for line := range strings.Lines(strings.Join(pictures, "")) {
 		if m := regexp.MustCompile(`subgraph (?:\w+\[")?([a-z/]+)`).FindStringSubmatch(line); m != nil {
 			dir = m[1]
 		}

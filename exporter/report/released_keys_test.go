@@ -12,7 +12,7 @@ import (
 )
 
 // releasedKeys lists the module and kpi columns of CSV and JSON reports, without list items.
-// Scripts and spreadsheets match these values. Add a line for a new KPI, but never change a line.
+// Scripts and spreadsheets match these values. Add the new KPIs of each release, but never change a line.
 // To rename a KPI, set its FormerName. The list is not a golden file, so that UPDATE_GOLDEN cannot
 // hide a change.
 var releasedKeys = [][2]string{
