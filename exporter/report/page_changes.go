@@ -46,7 +46,7 @@ func (b *pageBuilder) changeLists(s *summary) (lists []changeList) {
 	if len(s.worse.changes) > 0 {
 		lists = append(lists, b.changeList(worseTitle, "worse", s.worse))
 	} else if len(s.better.changes) > 0 && s.better.note == "" && len(s.evaluators.changes) == 0 {
-		lists = append(lists, changeList{Title: worseTitle, Note: "No rate or score got significantly worse."})
+		lists = append(lists, changeList{Title: worseTitle, Note: "No rate, score or response time got significantly worse."})
 	}
 	if len(s.better.changes) > 0 {
 		lists = append(lists, b.changeList("What got better", "better", s.better))

@@ -97,7 +97,7 @@ func (r *Report) significantChanges() findings {
 	f.evaluators, _ = mostSignificant(ofEvaluators)
 	f.evaluators.note = strings.TrimSpace("The meaning of a high score depends on the evaluator. " + f.evaluators.note)
 	if _, missing := r.comparisonGap(); len(ofKPIs)+len(ofEvaluators) == 0 && !missing && r.isCompared() {
-		f.noChangeNote = "No rate or score of any bot changed significantly from the previous period."
+		f.noChangeNote = "No rate, score or response time of any bot changed significantly from the previous period."
 	}
 	return f
 }

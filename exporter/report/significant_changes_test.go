@@ -70,12 +70,12 @@ func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 }
 
 func TestVerdictAllowsForSamplingAndDailySwings(t *testing.T) {
-	const unchanged = "What got worse or better: No rate or score of any bot changed significantly from the previous period."
+	const unchanged = "What got worse or better: No rate, score or response time of any bot changed significantly from the previous period."
 	for rate, want := range map[float64][]string{
 		0.422: {"worse", "What got worse: ", "#chart-containment-rate"},
 		0.425: {"", unchanged},
 		0.575: {"", unchanged},
-		0.578: {"better", "What got worse: No rate or score got significantly worse.", "What got better: ", "#kpi-containment-rate"},
+		0.578: {"better", "What got worse: No rate, score or response time got significantly worse.", "What got better: ", "#kpi-containment-rate"},
 	} {
 		r := containmentByDay(t, 0.5, []float64{rate, rate}, []float64{500, 500})
 		row := findRow(t, r.Rows, "Containment rate")
