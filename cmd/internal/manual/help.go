@@ -52,7 +52,14 @@ func (m *Manual) commandHelp(w *helpWriter, c command) {
 			w.definition("<"+a.Name+">", a.Help)
 		}
 	}
-	own, nats := m.splitFlags(c)
+	var own, nats []flag // the many NATS flags would hide the command's own flags
+	for _, f := range c.flags {
+		if strings.HasPrefix(f.Name, "nats.") {
+			nats = append(nats, f)
+		} else {
+			own = append(own, f)
+		}
+	}
 	w.flags("Flags", own)
 	w.flags("NATS flags", nats)
 	w.flags("Global flags", m.globalFlags())

@@ -28,16 +28,12 @@ func (m *Manual) ManPage() string {
 			for _, a := range c.Args {
 				w.definition("<"+a.Name+">", a.Help)
 			}
-			own, nats := m.splitFlags(c)
+			own, shared := m.splitFlags(c)
 			w.flags(own)
-			if nats != nil {
-				w.paragraphs("This command also accepts the flags in the section NATS FLAGS.")
+			for _, s := range shared {
+				w.paragraphs(fmt.Sprintf("Flags shared with %s: %s.", s.command, s.names))
 			}
 		}
-	}
-	if shared := m.sharedNATSFlags(); shared != nil {
-		w.WriteString(".SH \"NATS FLAGS\"\n")
-		w.flags(shared)
 	}
 	for _, s := range m.Sections {
 		fmt.Fprintf(&w, ".SH \"%s\"\n", strings.ToUpper(s.Title))

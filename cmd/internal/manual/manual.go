@@ -170,44 +170,33 @@ func (f flag) description() string {
 	return f.Help
 }
 
-// natsPrefix starts the names of the many flags that configure the connection to NATS. They are
-// listed separately so that they do not hide a command's own flags.
-const natsPrefix = "nats."
+// sharedFlags names flags that the references describe under an earlier command.
+type sharedFlags struct{ command, names string }
 
-// sharedNATSFlags returns the NATS flags that more than two commands define identically.
-func (m *Manual) sharedNATSFlags() []flag {
-	const minUses = 3
-	var shared []flag
-	uses := map[string]int{}
-	for _, c := range m.allCommands() {
-		for _, f := range c.flags {
-			if key := f.syntax() + f.description(); strings.HasPrefix(f.Name, natsPrefix) {
-				uses[key]++
-				if uses[key] == minUses {
-					shared = append(shared, f)
-				}
+// splitFlags separates the flags that c is the first command to define from the flags that it shares
+// with earlier commands, so that the references describe each flag once.
+func (m *Manual) splitFlags(c command) (own []flag, shared []sharedFlags) {
+	own = slices.Clone(c.flags)
+	for _, earlier := range m.allCommands() {
+		if earlier.FullCommand == c.FullCommand {
+			break
+		}
+		var names []string
+		for _, f := range earlier.flags {
+			if i := slices.IndexFunc(own, f.equal); i >= 0 {
+				names = append(names, "--"+f.Name)
+				own = slices.Delete(own, i, i+1)
 			}
 		}
-	}
-	return shared
-}
-
-// splitFlags separates a command's flags into its own flags and the shared NATS flags. A command
-// that lacks some of the shared flags has only flags of its own, so that a reference to the shared
-// list is always accurate.
-func (m *Manual) splitFlags(c command) (own, nats []flag) {
-	shared := m.sharedNATSFlags()
-	for _, f := range c.flags {
-		if slices.ContainsFunc(shared, func(s flag) bool { return s.syntax() == f.syntax() && s.description() == f.description() }) {
-			nats = append(nats, f)
-		} else {
-			own = append(own, f)
+		if names != nil {
+			shared = append(shared, sharedFlags{earlier.FullCommand, strings.Join(names, ", ")})
 		}
 	}
-	if len(nats) < len(shared) {
-		return c.flags, nil
-	}
-	return own, nats
+	return own, shared
+}
+
+func (f flag) equal(g flag) bool {
+	return f.syntax() == g.syntax() && f.description() == g.description()
 }
 
 // summary returns the first paragraph of a help text.

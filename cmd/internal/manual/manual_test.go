@@ -25,6 +25,7 @@ func sample() *Manual {
 	backup.Flag("key-file", `File with the key, such as C:\key.`).String()
 	backup.Flag("limit", "Maximum size.").PlaceHolder("SIZE").Default("1MB").String()
 	restore := state.Command("restore", "Restore a backup.")
+	restore.Flag("limit", "Maximum size.").PlaceHolder("SIZE").Default("2MB").String() // not shared, because the default differs
 	restore.Arg("file", "Backup to restore.").Required().String()
 	for _, c := range []*kingpin.CmdClause{serve, backup, restore} {
 		c.Flag("nats.url", "URL of the server.").Default("nats://host:4222").String()

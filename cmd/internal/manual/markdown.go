@@ -12,8 +12,7 @@ func (m *Manual) Markdown() string {
 	name := m.App.Name
 	fmt.Fprintf(&w, "## %s\n\n%s\n\n| Command | Description |\n| --- | --- |\n", name, markdown(m.App.Help))
 	for _, c := range m.allCommands() {
-		anchor := strings.ReplaceAll(name+" "+c.FullCommand, " ", "-")
-		fmt.Fprintf(&w, "| [`%s`](#%s) | %s |\n", c.FullCommand, anchor, markdown(summary(c.Help)))
+		fmt.Fprintf(&w, "| %s | %s |\n", m.link(c.FullCommand), markdown(summary(c.Help)))
 	}
 	w.WriteString("\nAll commands accept the following flags.\n")
 	w.flags(m.globalFlags())
@@ -31,17 +30,18 @@ func (m *Manual) Markdown() string {
 				w.row("<"+a.Name+">", a.Help)
 			}
 		}
-		own, nats := m.splitFlags(c)
+		own, shared := m.splitFlags(c)
 		w.flags(own)
-		if nats != nil {
-			w.WriteString("\nThis command also accepts the [NATS flags](#nats-flags).\n")
+		for _, s := range shared {
+			fmt.Fprintf(&w, "\nFlags shared with %s: %s.\n", m.link(s.command), markdown(s.names))
 		}
 	}
-	if shared := m.sharedNATSFlags(); shared != nil {
-		w.WriteString("\n### NATS flags\n\nThese flags configure the connection to NATS and select the stream.\n")
-		w.flags(shared)
-	}
 	return w.String()
+}
+
+// link returns a link to the section of a command.
+func (m *Manual) link(command string) string {
+	return fmt.Sprintf("[`%s`](#%s-%s)", command, m.App.Name, strings.ReplaceAll(command, " ", "-"))
 }
 
 // markdownWriter formats the tables of the command-line reference.
