@@ -52,10 +52,7 @@ func run(ctx context.Context, args []string, out, stderr io.Writer) error {
 	command, err := app.Parse(args)
 	if err != nil {
 		parsed, _ := app.ParseContext(args)
-		if to := typo.Suggest(app, parsed); to != "" {
-			return fmt.Errorf("%w; did you mean %s?", err, to)
-		}
-		return fmt.Errorf("%w; try --help", err)
+		return fmt.Errorf("%w; %s", err, typo.Advice(app, parsed, typo.Suggest(app, parsed)))
 	}
 	cfg, warnings, err := loadConfig(*f.file)
 	if err != nil {

@@ -159,9 +159,9 @@ func TestMistypedArgumentsGetSuggestions(t *testing.T) {
 		"generat":                     "did you mean generate?",
 		"generate --selecter=a":       "did you mean --selector?",
 		"check --prometheus-url=a":    "did you mean --prometheus.url?",
-		"generate":                    "required flag(s) '--output' not provided; try --help",
+		"generate":                    "required flag(s) '--output' not provided; try bot-dashboards generate --help",
 		"generate --out=a --output=b": "set only one of them",
-		"generate --out=a --nothing":  "unknown long flag '--nothing'; try --help",
+		"generate --out=a --nothing":  "unknown long flag '--nothing'; try bot-dashboards generate --help",
 	} {
 		t.Run(args, func(t *testing.T) {
 			require.ErrorContains(t, run(t.Context(), strings.Fields(args), &bytes.Buffer{}, io.Discard), want, args)

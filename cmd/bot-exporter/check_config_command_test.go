@@ -66,7 +66,7 @@ func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
 }
 
 func TestCheckConfigSuggestsTheFlagForAFileArgument(t *testing.T) {
-	require.Equal(t, "! bot-exporter: unexpected 4.yml; did you mean --config.file=4.yml?\nexit code 2\n", transcript(t, "check-config 4.yml"))
+	require.Equal(t, "! bot-exporter: unexpected 4.yml; did you mean --config.file=4.yml? See bot-exporter check-config --help\nexit code 2\n", transcript(t, "check-config 4.yml"))
 }
 
 func TestCheckConfigOnlyWarnsAboutAnUnusableFileFromTheEnvironment(t *testing.T) {

@@ -17,8 +17,8 @@ func TestHelpVersionAndUsageErrors(t *testing.T) {
 		require.NotContains(t, text, "exit code")
 	}
 	require.Regexp(t, `^bot-exporter, version [^!]*$`, transcript(t, "--version"))
-	for _, invalid := range []string{"frobnicate", "--nonsense", "replay"} {
-		require.Regexp(t, `(?s)^! .*try --help.*\nexit code 2\n$`, transcript(t, invalid))
+	for invalid, command := range map[string]string{"frobnicate": "", "--nonsense": "serve ", "serve x": "serve ", "replay": "replay "} {
+		require.Regexp(t, `(?s)^! .*try bot-exporter `+command+`--help.*\nexit code 2\n$`, transcript(t, invalid))
 	}
 }
 
@@ -65,7 +65,7 @@ func TestFlagsCanBeSetByEnvironmentVariables(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_NATS_PARTITION_PREFIX", "a.>")
 	require.Contains(t, transcript(t, "serve --partition=0/2"), "such as bot.p (from BOT_EXPORTER_NATS_PARTITION_PREFIX)")
 	t.Setenv("BOT_EXPORTER_NATS_TICK", "60")
-	require.Contains(t, transcript(t, "serve --nats.tick=3"), "--nats.tick=3: expected a duration such as 3s or 5m; try --help", "the flag must override the variable")
+	require.Contains(t, transcript(t, "serve --nats.tick=3"), "--nats.tick=3: expected a duration such as 3s or 5m; try bot-exporter serve --help", "the flag must override the variable")
 	t.Setenv("BOT_EXPORTER_VERSION", "0.4.1")
 	t.Setenv("BOT_EXPORTER_HELP", "latest")
 	t.Setenv("BOT_EXPORTER_HANDOVER_SHARE", "1")

@@ -74,7 +74,7 @@ func (u usage) explain(err error) string {
 		if name, isFlag := strings.CutPrefix(suggestion, "--"); isFlag {
 			suggestion = "--" + u.currentName(name)
 		}
-		return fmt.Sprintf("%s; did you mean %s?", err, suggestion)
+		return fmt.Sprintf("%s; %s", err, typo.Advice(u.app, u.parsed, suggestion))
 	}
 	for _, f := range u.flags {
 		s, ok := u.set[f.Name]
@@ -91,9 +91,9 @@ func (u usage) explain(err error) string {
 		case strings.HasPrefix(requirement, "time: "):
 			requirement = "expected a duration such as 3s or 5m"
 		}
-		return fmt.Sprintf("invalid --%s=%s: %s%s; try --help", f.Name, s.value, requirement, u.envSuffix("--"+f.Name))
+		return fmt.Sprintf("invalid --%s=%s: %s%s; %s", f.Name, s.value, requirement, u.envSuffix("--"+f.Name), typo.Advice(u.app, u.parsed, ""))
 	}
-	return err.Error() + "; try --help"
+	return fmt.Sprintf("%s; %s", err, typo.Advice(u.app, u.parsed, ""))
 }
 
 // knownRemedy returns the advice for a common mistake that is not a misspelling, or "" for any other error.
@@ -148,16 +148,11 @@ var foreignVariables = regexp.MustCompile(`_(SERVICE_HOST|SERVICE_PORT(_\w+)?|PO
 // command.
 func unknownVariables(app *kingpin.Application, environment []string) (warnings []string) {
 	var known []string
-	var add func(flags []*kingpin.FlagModel, commands []*kingpin.CmdModel)
-	add = func(flags []*kingpin.FlagModel, commands []*kingpin.CmdModel) {
-		for _, f := range flags {
+	for _, c := range app.Model().FlattenedCommands() {
+		for _, f := range c.Flags {
 			known = append(known, f.Envar)
 		}
-		for _, c := range commands {
-			add(c.Flags, c.Commands)
-		}
 	}
-	add(app.Model().Flags, app.Model().Commands)
 	for _, v := range environment {
 		name, _, _ := strings.Cut(v, "=")
 		if !strings.HasPrefix(name, "BOT_EXPORTER_") || slices.Contains(known, name) || foreignVariables.MatchString(name) {

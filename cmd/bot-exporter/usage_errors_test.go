@@ -9,7 +9,6 @@ import (
 	"strings"
 	"testing"
 
-	"github.com/alecthomas/kingpin/v2"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
@@ -96,7 +95,7 @@ func TestEveryUsageError(t *testing.T) {
 		"simulate --outage-every=-1h --outage-length=1m":          `--outage-every=-1h0m0s and --outage-length=1m0s must not be negative`,
 		"simulate --outage-every=1h --outage-length=-1m":          `--outage-every=1h0m0s and --outage-length=-1m0s must not be negative`,
 		"simulate --outage-every=1h --outage-length=1m --rate=10": `--outage-every cannot be combined with --rate, which publishes at a constant rate`,
-		"simulate --outage-every=soon":                            `--outage-every=soon: expected a duration such as 3s or 5m; try --help`,
+		"simulate --outage-every=soon":                            `--outage-every=soon: expected a duration such as 3s or 5m; try bot-exporter simulate --help`,
 		"simulate --rate=0":                                       `--rate=0 must be a number greater than 0`,
 		"simulate --rate=NaN":                                     `--rate=NaN must be a number greater than 0`,
 		"simulate --rate=+Inf":                                    `--rate=+Inf must be a number greater than 0`,
@@ -131,6 +130,11 @@ func TestEveryUsageError(t *testing.T) {
 		"demo --speed=x":                  `--speed=x: expected a number`,
 
 		"--nats.ulr=nats://nats:4222":           `did you mean --nats.url?`,
+		"receive --port=1":                      `did you mean --receive.listen-address? See bot-exporter receive --help`,
+		"--conf=a":                              `did you mean --config.file?`,
+		"--nats.embedded=true":                  `did you mean --nats.embedded? See bot-exporter serve --help`,
+		"--web.report=false":                    `did you mean --no-web.report?`,
+		"--storag.pth=a":                        `did you mean --storage.path?`,
 		"check --explian x":                     `did you mean --explain?`,
 		"check --verzion":                       `did you mean --version?`,
 		"serve --storage-path=x":                `did you mean --storage.path?`,
@@ -147,9 +151,9 @@ func TestEveryUsageError(t *testing.T) {
 		"report --until=2026-12-01":             `did you mean --to?`,
 		"backfill --since=2026-12-01":           `did you mean --from?`,
 		"backfill --to=2026-12 --until=2026-12": `--to=2026-12 and --until both set the end of the period`,
-		"backfill --format=block":               `--format=block: expected one of openmetrics,blocks,remote-write; try --help`,
+		"backfill --format=block":               `--format=block: expected one of openmetrics,blocks,remote-write; try bot-exporter backfill --help`,
 		"backfill --to=block":                   `but got "block"; the formats are openmetrics, blocks, remote-write`,
-		"serve --nats.url --nats.stream=x":      `expected argument for flag '--nats.url'; try --help`,
+		"serve --nats.url --nats.stream=x":      `expected argument for flag '--nats.url'; try bot-exporter serve --help`,
 	} {
 		t.Run(args, func(t *testing.T) {
 			var out, errOut bytes.Buffer
@@ -172,35 +176,27 @@ func TestEveryUsageError(t *testing.T) {
 // Released flags and their defaults must not change, because scripts, systemd units and Helm charts
 // rely on them. UPDATE_GOLDEN=1 adds new flags to testdata/flags.txt, but never removes any.
 func TestReleasedFlagsKeepTheirDefaults(t *testing.T) {
-	app := kingpin.New("", "")
-	for _, add := range commands {
-		add(app)
-	}
+	app, _ := newApp()
 	var lines []string
-	var list func(prefix string, all []*kingpin.CmdModel)
-	list = func(prefix string, all []*kingpin.CmdModel) {
-		for _, c := range all {
-			name := prefix + c.Name + " "
-			add := func(what string, values []string, more ...string) {
-				lines = append(lines, strings.TrimSpace(name+strings.Join(append([]string{what + strings.Join(values, ",")}, more...), " ")))
+	for _, c := range app.Model().FlattenedCommands() {
+		name := c.FullCommand + " "
+		add := func(what string, values []string, more ...string) {
+			lines = append(lines, strings.TrimSpace(name+strings.Join(append([]string{what + strings.Join(values, ",")}, more...), " ")))
+		}
+		for _, a := range c.Args {
+			add(strings.ToUpper(a.Name)+"=", a.Default)
+		}
+		for _, f := range c.Flags {
+			switch {
+			case f.IsBoolFlag():
+				add("--[no-]"+f.Name+" ", f.Default)
+			case f.Required:
+				add("--"+f.Name+"=", f.Default, "(required)")
+			default:
+				add("--"+f.Name+"=", f.Default)
 			}
-			for _, a := range c.Args {
-				add(strings.ToUpper(a.Name)+"=", a.Default)
-			}
-			for _, f := range c.Flags {
-				switch {
-				case f.IsBoolFlag():
-					add("--[no-]"+f.Name+" ", f.Default)
-				case f.Required:
-					add("--"+f.Name+"=", f.Default, "(required)")
-				default:
-					add("--"+f.Name+"=", f.Default)
-				}
-			}
-			list(name, c.Commands)
 		}
 	}
-	list("", app.Model().Commands)
 	released, err := os.ReadFile("testdata/flags.txt")
 	require.NoError(t, err)
 	for line := range strings.Lines(string(released)) {

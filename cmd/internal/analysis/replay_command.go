@@ -49,7 +49,7 @@ func ReplayCommand(app *kingpin.Application) (string, cli.Command) {
 			return 2, err
 		}
 		if file == nil {
-			return 2, errors.New("expected a file to read, or - for standard input; try --help")
+			return 2, errors.New("expected a file to read, or - for standard input; try bot-exporter replay --help")
 		}
 		defer file.Close()
 		format := map[string]expfmt.Format{"text": expfmt.FmtText, "openmetrics": expfmt.FmtOpenMetrics_1_0_0}[flags.Format(std.Warn)]

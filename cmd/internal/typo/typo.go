@@ -7,15 +7,34 @@ import (
 	"cmp"
 	"path/filepath"
 	"slices"
+	"strconv"
+	"strings"
 
 	"github.com/alecthomas/kingpin/v2"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event/spelling"
 )
 
-// flagSynonyms maps a flag name that a user may type by mistake to the name that some commands use
+// flagSynonyms maps a flag name that a user may type by mistake to the word that some commands use
 // instead. For example, the report command has no --until, so --to is suggested.
-var flagSynonyms = map[string]string{"until": "to", "since": "from"}
+var flagSynonyms = map[string]string{"until": "to", "since": "from", "port": "listen-address"}
+
+// Advice returns the end of a usage error: the suggestion, if any, and the help of the selected command.
+func Advice(app *kingpin.Application, parsed *kingpin.ParseContext, suggestion string) string {
+	command := app.Name
+	if parsed != nil && parsed.SelectedCommand != nil && !stoppedAtCommand(parsed) {
+		command += " " + parsed.SelectedCommand.FullCommand()
+	}
+	if suggestion == "" {
+		return "try " + command + " --help"
+	}
+	return "did you mean " + suggestion + "? See " + command + " --help"
+}
+
+// stoppedAtCommand reports whether the first argument is an unknown command. kingpin then selects the default command.
+func stoppedAtCommand(parsed *kingpin.ParseContext) bool {
+	return len(parsed.Elements) == 1 && parsed.Peek().Type == kingpin.TokenArg && parsed.Peek().Index == 1
+}
 
 // Suggest returns the command or flag that the user probably meant by the argument at which kingpin
 // stopped parsing. It returns "" if there is no likely match.
@@ -23,31 +42,61 @@ func Suggest(app *kingpin.Application, parsed *kingpin.ParseContext) string {
 	if parsed == nil {
 		return ""
 	}
-	var names []string
 	commands := app.Model().Commands
 	flags := app.Model().Flags
 	if c := parsed.SelectedCommand; c != nil {
-		commands = c.Model().Commands
 		flags = append(c.Model().Flags, flags...)
-		if c.Model().Default {
-			commands = app.Model().Commands
+		if !c.Model().Default {
+			commands = c.Model().Commands
 		}
 	}
 	switch token := parsed.Peek(); token.Type {
 	case kingpin.TokenLong:
-		for _, f := range flags {
-			names = append(names, f.Name)
-		}
-		if name := spelling.Suggest(token.Value, names); name != "" {
-			return "--" + name
-		}
-		if name := flagSynonyms[token.Value]; slices.Contains(names, name) {
+		if name := nearestFlag(token.Value, flags); name != "" {
 			return "--" + name
 		}
 	case kingpin.TokenArg:
-		return cmp.Or(suggestCommand(token.Value, commands), suggestConfigFlag(token.Value, flags))
+		return cmp.Or(suggestBoolFlag(parsed), suggestCommand(token.Value, commands), suggestConfigFlag(token.Value, flags))
 	}
 	return ""
+}
+
+// nearestFlag corrects a misspelled flag name, or completes a partial name such as "config". It prefers short names.
+func nearestFlag(typed string, flags []*kingpin.FlagModel) string {
+	part := delimitWords(cmp.Or(flagSynonyms[typed], typed))
+	var names []string
+	completed := ""
+	for _, f := range flags {
+		if f.Name == strings.TrimPrefix(typed, "no-") { // the name is not the mistake
+			return ""
+		}
+		names = append(names, f.Name)
+		matches := strings.HasPrefix(f.Name, typed) || strings.Contains(delimitWords(f.Name), part)
+		if matches && (completed == "" || len(f.Name) < len(completed)) {
+			completed = f.Name
+		}
+	}
+	return cmp.Or(spelling.Suggest(typed, names), completed, spelling.Closest(typed, names))
+}
+
+// delimitWords puts a dot before and after each word of a flag name.
+func delimitWords(name string) string { return "." + strings.ReplaceAll(name, "-", ".") + "." }
+
+// suggestBoolFlag corrects --NAME=true and --NAME=false, because boolean flags take no value.
+func suggestBoolFlag(parsed *kingpin.ParseContext) string {
+	enable, err := strconv.ParseBool(parsed.Peek().Value)
+	if err != nil || len(parsed.Elements) == 0 {
+		return ""
+	}
+	last := parsed.Elements[len(parsed.Elements)-1]
+	flag, ok := last.Clause.(*kingpin.FlagClause)
+	if !ok || !flag.Model().IsBoolFlag() {
+		return ""
+	}
+	if *last.Value == strconv.FormatBool(enable) { // the value of --no-NAME is "false"
+		return "--" + flag.Model().Name
+	}
+	return "--no-" + flag.Model().Name
 }
 
 // suggestCommand corrects a misspelled command, or a subcommand that was typed without its parent.
