@@ -86,7 +86,7 @@ func inlineSettings(t *testing.T, key string, s settings) string {
 	v := reflect.ValueOf(s)
 	for _, f := range reflect.VisibleFields(v.Type()) {
 		_, common := reflect.TypeFor[Common]().FieldByName(f.Name)
-		if f.Anonymous || common || f.Tag.Get("deprecated") != "" {
+		if f.Anonymous || common || f.Tag.Get("yaml") == "-" || f.Tag.Get("deprecated") != "" {
 			continue
 		}
 		var n yaml.Node

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	_ "embed" // for readme.tmpl
-	"fmt"
 	"maps"
 	"reflect"
 	"slices"
@@ -20,10 +19,7 @@ var readmeText string
 // readme renders the README, which explains how to load the rules and route their notifications.
 func readme(cfg Config) (*bytes.Buffer, error) {
 	var b bytes.Buffer
-	t, err := template.New("").Parse(readmeText)
-	if err != nil {
-		return &b, err
-	}
+	t := template.Must(template.New("").Parse(readmeText))
 	return &b, t.Execute(&b, cfg)
 }
 
@@ -61,67 +57,45 @@ func documentedRules(cfg Config) ([]*Alert, error) {
 }
 
 // documentedConfig returns the configuration as commented YAML. Each setting has a line comment,
-// and the comment above each alert explains what it means and when it fires.
+// and the comment above each alert explains what it means.
 func documentedConfig(cfg Config, alerts []*Alert) (*yaml.Node, error) {
 	var n yaml.Node
 	if err := n.Encode(cfg); err != nil {
 		return nil, err
 	}
-	if err := addDocComments(&n, reflect.TypeOf(cfg)); err != nil {
-		return nil, err
-	}
+	addDocComments(&n, reflect.TypeOf(cfg))
 	meaning := map[string]string{}
 	for _, a := range alerts {
-		meaning[a.Key] = cmp.Or(meaning[a.Key], a.Meaning) + "\nFires as " + a.Severity + " if " + a.Threshold + "."
+		meaning[a.Key] = cmp.Or(meaning[a.Key], a.Meaning)
 	}
 	settings := mappingValue(&n, "alerts")
-	if err := addDocComments(settings, cfg.Alerts.asStruct().Type()); err != nil {
-		return nil, err
-	}
+	addDocComments(settings, cfg.Alerts.asStruct().Type())
 	for i := 0; i < len(settings.Content); i += 2 {
 		settings.Content[i].HeadComment = meaning[settings.Content[i].Value]
 	}
-	root := &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{{Kind: yaml.ScalarNode, Value: "rules"}, &n}}
-	return root, nil
+	return &yaml.Node{Kind: yaml.MappingNode, Content: []*yaml.Node{{Kind: yaml.ScalarNode, Value: "rules"}, &n}}, nil
 }
 
 // addDocComments copies the "doc" tags of the struct type t into line comments on the mapping n.
-func addDocComments(n *yaml.Node, t reflect.Type) error {
-	for i := range t.NumField() {
-		f := t.Field(i)
-		if f.Anonymous {
-			if err := addDocComments(n, f.Type); err != nil {
-				return err
-			}
-			continue
-		}
+func addDocComments(n *yaml.Node, t reflect.Type) {
+	for _, f := range reflect.VisibleFields(t) {
 		name, option, _ := strings.Cut(f.Tag.Get("yaml"), ",")
-		if name == "-" || option == "omitempty" { // omitempty marks alerts that only earlier releases had
+		v := mappingValue(n, name)
+		if v == nil || option == "omitempty" { // omitempty marks alerts that only earlier releases had
 			continue
 		}
-		v := mappingValue(n, name)
-		if v == nil {
-			return fmt.Errorf("unknown setting %q", name)
+		if f.Type.Kind() == reflect.Struct && v.Kind == yaml.MappingNode {
+			addDocComments(v, f.Type)
+			continue
 		}
-		switch {
-		case v.Kind == yaml.SequenceNode, v.Kind == yaml.ScalarNode:
-			v.LineComment = f.Tag.Get("doc")
-			if since := f.Tag.Get("deprecated"); since != "" {
-				v.LineComment = strings.TrimSpace("Deprecated since " + since + " and has no effect. " + v.LineComment)
-			}
-			if v.Kind == yaml.SequenceNode {
-				v.Style = yaml.FlowStyle
-			}
-		case f.Type.Kind() == reflect.Map && f.Tag.Get("doc") != "":
-			v.LineComment = f.Tag.Get("doc")
+		v.LineComment = f.Tag.Get("doc")
+		if since := f.Tag.Get("deprecated"); since != "" {
+			v.LineComment = strings.TrimSpace("Deprecated since " + since + " and has no effect. " + v.LineComment)
+		}
+		if v.Kind != yaml.ScalarNode && v.LineComment != "" {
 			v.Style = yaml.FlowStyle
-		case f.Type.Kind() == reflect.Struct:
-			if err := addDocComments(v, f.Type); err != nil {
-				return err
-			}
 		}
 	}
-	return nil
 }
 
 // mappingValue returns the value of a key in a YAML mapping, or nil if the key is missing.

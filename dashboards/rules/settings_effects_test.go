@@ -181,8 +181,8 @@ overrides: [{bot: "a & b", channel: web, alerts: {BotCSATLow: {below: 2, severit
 	}
 }
 
-// The alert reference and thresholds.yml each describe every alert once and list all of its
-// conditions. In addition, thresholds.yml explains each setting.
+// The alert reference and thresholds.yml each describe every alert once. The reference also lists
+// its conditions, and thresholds.yml explains each setting.
 func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 	files, err := defaultFiles()
 	require.NoError(t, err)
@@ -197,12 +197,10 @@ func TestAlertsAndSettingsAreDocumented(t *testing.T) {
 		first := list[0]
 		require.Equal(t, 1, strings.Count(page, "\n"+first.Meaning+"\n"), key)
 		require.Contains(t, page, fmt.Sprintf("(../../runbooks/%s.md)", first.Name))
-		comment := "    # " + first.Meaning + "\n"
 		for _, a := range list {
-			comment += fmt.Sprintf("    # Fires as %s if %s.\n", a.Severity, a.Threshold)
 			require.Contains(t, page, fmt.Sprintf("| %s | %s | Fires if %s. |", a.Severity, a.For, a.Threshold), key)
 		}
-		require.Equal(t, 1, strings.Count(settings, comment+"    "+key+":\n"), key)
+		require.Equal(t, 1, strings.Count(settings, "    # "+first.Meaning+"\n    "+key+":\n"), key)
 	}
 	for _, s := range Defaults().Alerts {
 		for _, f := range reflect.VisibleFields(reflect.TypeOf(s)) {

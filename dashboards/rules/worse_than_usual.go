@@ -1,7 +1,6 @@
 package rules
 
 import (
-	"fmt"
 	"slices"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
@@ -40,7 +39,7 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 
 	threshold := round((1 + u.margin) * s.tolerance())
 	starts := c.series(deviationSeries).Each().Where(">", threshold)
-	exceptions := "that window overlaps a reported incident"
+	a.Threshold = u.name + " is worse than usual"
 	if u.covered != nil {
 		starts = starts.Unless(u.covered(c), c.subject(alertWindow)...)
 	}
@@ -48,7 +47,7 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 	if u.followsLLM && !pages {
 		a.records = append(a.records, all.recordLLMEffect())
 		starts = starts.Unless(c.series(llmEffectSeries).Each())
-		exceptions += " or LLM errors explain it"
+		a.Threshold += ", unless LLM errors explain it"
 	}
 	if len(u.causes) > 0 && !pages {
 		starts = starts.Unless(c.fired(learned, u.causes...), c.perBot(alertWindow)...)
@@ -58,7 +57,6 @@ func (sel selection) addWorseThanUsual(u usualAlert, s Adaptive, a Alert) {
 
 	a.Summary = u.facts.prefix + u.problem
 	a.facts, a.linkStart = u.facts.templates(c, comparison.unusualWindows)
-	a.Threshold = fmt.Sprintf("%s is worse than usual in any window, unless %s, and then until it has recovered", u.name, exceptions)
 	c.addLearned(a)
 }
 
