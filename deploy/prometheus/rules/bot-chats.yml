@@ -221,7 +221,7 @@ groups:
           < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
           kpi: fallback
-      # Fires if the fallback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+      # Fires if the fallback rate is worse than usual, unless LLM errors explain it.
       - alert: BotFallbackRateHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel) (
@@ -458,7 +458,7 @@ groups:
           < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
           kpi: abandonment
-      # Fires if the abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+      # Fires if the abandonment rate is worse than usual, unless LLM errors explain it.
       - alert: BotChatsAbandoned
         expr: |-
           group by (cluster, namespace, job, bot, channel) (

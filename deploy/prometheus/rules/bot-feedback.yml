@@ -162,7 +162,7 @@ groups:
           < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
           kpi: negative_feedback
-      # Fires if the negative feedback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+      # Fires if the negative feedback rate is worse than usual, unless LLM errors explain it.
       - alert: BotNegativeFeedbackHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel) (

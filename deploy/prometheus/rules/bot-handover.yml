@@ -152,7 +152,7 @@ groups:
           < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
         labels:
           kpi: handover
-      # Fires if the chat handover rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+      # Fires if the chat handover rate is worse than usual, unless LLM errors explain it.
       - alert: BotHandoverRateHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel) (

@@ -154,7 +154,7 @@ groups:
           )
         labels:
           kpi: llm_errors
-      # Fires if the LLM error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
+      # Fires if the LLM error rate is worse than usual.
       - alert: BotModelErrorsHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel) (

@@ -143,7 +143,7 @@ groups:
         labels:
           alertname: BotToolErrorsHigh
           kpi: tool_errors
-      # Fires if the tool error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
+      # Fires if the tool error rate is worse than usual.
       - alert: BotToolErrorsHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel, tool) (

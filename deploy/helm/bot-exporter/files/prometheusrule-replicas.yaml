@@ -159,7 +159,7 @@ spec:
             < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: handover
-        # Fires if the chat handover rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+        # Fires if the chat handover rate is worse than usual, unless LLM errors explain it.
         - alert: BotHandoverRateHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -646,7 +646,7 @@ spec:
             < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: fallback
-        # Fires if the fallback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+        # Fires if the fallback rate is worse than usual, unless LLM errors explain it.
         - alert: BotFallbackRateHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -883,7 +883,7 @@ spec:
             < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: abandonment
-        # Fires if the abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+        # Fires if the abandonment rate is worse than usual, unless LLM errors explain it.
         - alert: BotChatsAbandoned
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -1130,7 +1130,7 @@ spec:
             < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: segment_outcome
-        # Fires if a segment's escalation or abandonment rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+        # Fires if a segment's escalation or abandonment rate is worse than usual, unless LLM errors explain it.
         - alert: BotSegmentUnhealthy
           expr: |-
             group by (cluster, namespace, job, bot, channel, segment, outcome) (
@@ -1321,7 +1321,7 @@ spec:
             < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: negative_feedback
-        # Fires if the negative feedback rate is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+        # Fires if the negative feedback rate is worse than usual, unless LLM errors explain it.
         - alert: BotNegativeFeedbackHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -1641,7 +1641,7 @@ spec:
             < on (cluster, namespace, job, bot, window) group_left () max_over_time(window:bot_llm_errors:impact{kpi="llm_errors"}[1h])
           labels:
             kpi: csat
-        # Fires if the average CSAT rating is worse than usual in any window, unless that window overlaps a reported incident or LLM errors explain it, and then until it has recovered.
+        # Fires if the average CSAT rating is worse than usual, unless LLM errors explain it.
         - alert: BotCSATDropped
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -2006,7 +2006,7 @@ spec:
             )
           labels:
             kpi: llm_errors
-        # Fires if the LLM error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
+        # Fires if the LLM error rate is worse than usual.
         - alert: BotModelErrorsHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -2271,7 +2271,7 @@ spec:
           labels:
             alertname: BotToolErrorsHigh
             kpi: tool_errors
-        # Fires if the tool error rate is worse than usual in any window, unless that window overlaps a reported incident, and then until it has recovered.
+        # Fires if the tool error rate is worse than usual.
         - alert: BotToolErrorsHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel, tool) (
