@@ -145,12 +145,11 @@ func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
 			if file == "" {
 				file = rulesManifest
 			}
-			text, err := os.ReadFile(filepath.Join(dir, file))
-			require.NoError(t, err)
+			text := testutil.ReadText(t, filepath.Join(dir, file))
 			// Avoid assert.Contains, which would print the whole file on failure.
-			assert.True(t, strings.Contains(string(text), c.has), "%s must contain %q", file, c.has)
+			assert.True(t, strings.Contains(text, c.has), "%s must contain %q", file, c.has)
 			if c.lacks != "" {
-				assert.False(t, strings.Contains(string(text), c.lacks), "%s must not contain %q", file, c.lacks)
+				assert.False(t, strings.Contains(text, c.lacks), "%s must not contain %q", file, c.lacks)
 			}
 			requireValidAnnotations(t, filepath.Join(dir, rulesManifest))
 		})
@@ -159,9 +158,7 @@ func TestSettingsThatAReleaseAcceptedStillWork(t *testing.T) {
 
 func configFile(t *testing.T, text string) string {
 	t.Helper()
-	path := filepath.Join(t.TempDir(), "dashboards.yml")
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	return path
+	return testutil.TempFile(t, "dashboards.yml", text)
 }
 
 // requireValidAnnotations parses the annotations of a PrometheusRule as Prometheus does when it loads rules. The generate command

@@ -2,7 +2,6 @@ package main
 
 import (
 	"io"
-	"os"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -23,10 +23,9 @@ func TestGenerateFlagsOverrideTheFileForDashboardsAndAlerts(t *testing.T) {
 		chatsDashboard:    {`{env=\"flag\",job=`},
 		"grafana/provisioning/alerting/bot-exporter.yaml": {"folder: Flag", `_total{env="flag"}`, "datasourceUid: mimir", "__panelId__"},
 	} {
-		content, err := os.ReadFile(filepath.Join(dir, file))
-		require.NoError(t, err)
+		content := testutil.ReadText(t, filepath.Join(dir, file))
 		for _, text := range texts {
-			require.True(t, strings.Contains(string(content), text), "%s must contain %s", file, text)
+			require.True(t, strings.Contains(content, text), "%s must contain %s", file, text)
 		}
 	}
 }

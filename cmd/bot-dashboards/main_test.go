@@ -113,9 +113,7 @@ func TestEveryFlagHasAnEffect(t *testing.T) {
 		return m
 	}
 	file := func(text string) string {
-		path := filepath.Join(t.TempDir(), "file.yml")
-		require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-		return path
+		return testutil.TempFile(t, "file.yml", text)
 	}
 	const boards, alerts = "grafana/provisioning/dashboards/virtual-assistant.yaml", "grafana/provisioning/alerting/bot-exporter.yaml"
 	rows := []struct {
@@ -190,8 +188,7 @@ func TestCommittedFilesAreUpToDate(t *testing.T) {
 }
 
 func TestConfigurationErrorsNameTheFile(t *testing.T) {
-	file := filepath.Join(t.TempDir(), "my-rules.yml")
-	require.NoError(t, os.WriteFile(file, []byte("nonsense: 1"), 0o600))
+	file := testutil.TempFile(t, "my-rules.yml", "nonsense: 1")
 	_, _, err := loadConfig(file)
 	require.ErrorContains(t, err, file+": invalid dashboard configuration: line 1: ")
 }

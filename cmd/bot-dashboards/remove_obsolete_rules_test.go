@@ -10,6 +10,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // Running generate again deletes obsolete alerts from Grafana and empties the rule files that only
@@ -23,9 +24,7 @@ func TestRegeneratingRemovesObsoleteAlertsAndRules(t *testing.T) {
 		return path(name)
 	}
 	read := func(name string) string {
-		text, err := os.ReadFile(path(name))
-		require.NoError(t, err)
-		return string(text)
+		return testutil.ReadText(t, path(name))
 	}
 	generate := func(args ...string) (string, error) {
 		var out strings.Builder

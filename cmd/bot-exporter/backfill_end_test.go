@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // unfinishedChat returns an event file with one chat that starts at the given time on 2 March 2026, and times out a day later.
@@ -16,12 +18,12 @@ func unfinishedChat(t *testing.T, clock string) string {
 	const event = `{"specversion":"1.0","id":"ROLE","source":"/b","type":"bot.message.ROLE","time":"2026-03-02TCLOCKZ",` +
 		`"data":{"bot":"shop","channel":"whatsapp","chat":"c","user":"u"}}` + "\n"
 	text := strings.ReplaceAll(event, "ROLE", "user") + strings.ReplaceAll(event, "ROLE", "bot")
-	return writeTempFile(t, "events.ndjson", strings.ReplaceAll(text, "CLOCK", clock))
+	return testutil.TempFile(t, "events.ndjson", strings.ReplaceAll(text, "CLOCK", clock))
 }
 
 func TestBackfillContinuesAfterTheLastEventOnlyIfAskedOrForAChatLog(t *testing.T) {
 	events := unfinishedChat(t, "08:10:00")
-	chatLog := writeTempFile(t, "shop.csv", "session_id,timestamp,role,text\nc,2026-03-02T08:50:00Z,user,hi\nc,2026-03-02T08:50:02Z,bot,hello\n")
+	chatLog := testutil.TempFile(t, "shop.csv", "session_id,timestamp,role,text\nc,2026-03-02T08:50:00Z,user,hi\nc,2026-03-02T08:50:02Z,bot,hello\n")
 	for name, c := range map[string]struct {
 		args, lastSample string
 		closedChats      float64

@@ -87,7 +87,7 @@ func TestBackfillSkipsIsolatedOldEvents(t *testing.T) {
 	for i, at := range []string{"2000-01-01T00:00:00", "2000-01-01T03:10:00", "2026-01-01T00:00:00", "2026-01-01T00:00:01", "2026-01-03T00:00:00"} {
 		fmt.Fprintf(&lines, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"%sZ","data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`+"\n", i, at)
 	}
-	flags := []string{"backfill", "--events=" + writeTempFile(t, "events.ndjson", lines.String()), "--step=24h"}
+	flags := []string{"backfill", "--events=" + testutil.TempFile(t, "events.ndjson", lines.String()), "--step=24h"}
 	times := regexp.MustCompile(`(?m)^bot_events_total{kind="message.user"} (\d+) (\d+)$`)
 	code, out, log := runCommand(t, "", flags...)
 	require.Equal(t, 0, code, log)
@@ -120,7 +120,7 @@ func TestBackfillBlocksOmitTheLastThreeHours(t *testing.T) {
 		text += fmt.Sprintf(`{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"%s","data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`+"\n",
 			i, begin.Add(time.Duration(i-6)*time.Hour).UTC().Format(time.RFC3339))
 	}
-	events := writeTempFile(t, "events.ndjson", text)
+	events := testutil.TempFile(t, "events.ndjson", text)
 	backfill := func(more string) string {
 		return transcript(t, "backfill --to=blocks --step=10m --events="+events+" --output="+data+more)
 	}
@@ -223,7 +223,7 @@ func scrapedDataDir(t *testing.T, events string, upgrade time.Time) string {
 		}
 		fmt.Fprintln(&page, line)
 	}
-	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", writeTempFile(t, "page.om", page.String()+"# EOF\n"), data).CombinedOutput()
+	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", testutil.TempFile(t, "page.om", page.String()+"# EOF\n"), data).CombinedOutput()
 	require.NoError(t, err, string(out))
 	return data
 }
@@ -235,10 +235,9 @@ func scrapedDataDir(t *testing.T, events string, upgrade time.Time) string {
 func TestBackfillDoesNotOverlapExistingSamples(t *testing.T) {
 	proctest.Tool(t, "PROMETHEUS")
 	events, now := writeLastDay(t), time.Now()
-	text, err := os.ReadFile(events)
-	require.NoError(t, err)
-	lines := strings.SplitAfter(string(text), "\n")
-	left := writeTempFile(t, "left.ndjson", strings.Join(lines[len(lines)/3:], ""))
+	text := testutil.ReadText(t, events)
+	lines := strings.SplitAfter(text, "\n")
+	left := testutil.TempFile(t, "left.ndjson", strings.Join(lines[len(lines)/3:], ""))
 	_, total, _ := runCommand(t, "", "replay", events)
 	_, totalLeft, _ := runCommand(t, "", "replay", left)
 	backfill := func(t *testing.T, code int, wantText, events string, flags ...string) {

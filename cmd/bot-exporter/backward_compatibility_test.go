@@ -54,7 +54,7 @@ var releasedSettings = []struct {
 func TestSettingsThatAReleaseAcceptedStayValid(t *testing.T) {
 	for _, c := range releasedSettings {
 		t.Run(c.name, func(t *testing.T) {
-			path := writeTempFile(t, "config.yml", c.file)
+			path := testutil.TempFile(t, "config.yml", c.file)
 			code, out, stderr := runCommand(t, "", "check-config", "--config.file="+path)
 			require.Zero(t, code, stderr)
 			require.Contains(t, out, c.inForce)
@@ -156,7 +156,7 @@ func TestDemoIgnoresAnInheritedPublicReceiverAddress(t *testing.T) {
 }
 
 func TestEveryCommandShowsWarningsAboutSettings(t *testing.T) {
-	config := "--config.file=" + writeTempFile(t, "config.yml", "feedback: {window: 5ms}")
+	config := "--config.file=" + testutil.TempFile(t, "config.yml", "feedback: {window: 5ms}")
 	events, storage := "--events="+sample, "--storage.path="+t.TempDir()
 	natsURL, _ := startBroker(t)
 	for _, args := range [][]string{
@@ -175,7 +175,7 @@ func TestEveryCommandShowsWarningsAboutSettings(t *testing.T) {
 }
 
 func TestReloadAcceptsAndLogsAQuestionableSetting(t *testing.T) {
-	config := writeTempFile(t, "config.yml", "")
+	config := testutil.TempFile(t, "config.yml", "")
 	natsURL, _ := startBroker(t)
 	d := startServe(t, "--nats.url="+natsURL, "--storage.path="+t.TempDir(), "--config.file="+config)
 	require.NoError(t, os.WriteFile(config, []byte("events: {type_prefix: acme}"), 0o600))
@@ -195,7 +195,7 @@ const (
 func TestServeStartsWithWeakTokensAndAnImplausiblePrice(t *testing.T) {
 	d := startServe(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(),
 		"--receive", "--receive.listen-address=127.0.0.1:0",
-		"--receive.tokens-file="+writeTempFile(t, "tokens", weakTokens), "--receive.prices.file="+writeTempFile(t, "prices.json", oneOddPrice))
+		"--receive.tokens-file="+testutil.TempFile(t, "tokens", weakTokens), "--receive.prices.file="+testutil.TempFile(t, "prices.json", oneOddPrice))
 	address := d.Find(receiverAddress)
 	for _, model := range []string{"odd", "good"} {
 		call := fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"/b","type":"bot.llm.called",`+
@@ -219,7 +219,7 @@ func TestServeStartsWithWeakTokensAndAnImplausiblePrice(t *testing.T) {
 
 func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
 	testutil.Slow(t)
-	tokens, prices := writeTempFile(t, "tokens", weakTokens), writeTempFile(t, "prices.json", oneOddPrice)
+	tokens, prices := testutil.TempFile(t, "tokens", weakTokens), testutil.TempFile(t, "prices.json", oneOddPrice)
 	for prefix, flagPrefix := range map[string]string{"BOT_EXPORTER_": "--", "BOT_EXPORTER_RECEIVE_": "--receive."} {
 		for _, c := range []struct {
 			name, variable, path string
@@ -227,11 +227,11 @@ func TestCheckConfigReadsTheReceiversFiles(t *testing.T) {
 			stderr               string
 		}{
 			{"weak token", "TOKENS_FILE", tokens, 0, "bot-exporter: warning: " + tokens + ": " + weakWarning},
-			{"no token", "TOKENS_FILE", writeTempFile(t, "tokens", "${TOKEN}"), 0, "no valid tokens found"},
-			{"empty tokens file", "TOKENS_FILE", writeTempFile(t, "tokens", "\n"), 1, "is empty"},
+			{"no token", "TOKENS_FILE", testutil.TempFile(t, "tokens", "${TOKEN}"), 0, "no valid tokens found"},
+			{"empty tokens file", "TOKENS_FILE", testutil.TempFile(t, "tokens", "\n"), 1, "is empty"},
 			{"missing tokens file", "TOKENS_FILE", filepath.Join(t.TempDir(), "none"), 2, "no such file"},
 			{"implausible price", "PRICES_FILE", prices, 0, "bot-exporter: warning: " + prices + ": " + priceWarning},
-			{"invalid price list", "PRICES_FILE", writeTempFile(t, "prices.json", "{"), 1, "read price list "},
+			{"invalid price list", "PRICES_FILE", testutil.TempFile(t, "prices.json", "{"), 1, "read price list "},
 		} {
 			t.Run(prefix+" "+c.name, func(t *testing.T) {
 				t.Setenv(prefix+c.variable, c.path)

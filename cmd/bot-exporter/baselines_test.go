@@ -13,6 +13,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -53,7 +54,7 @@ func TestReplayAndBackfillWriteTheSameBaselines(t *testing.T) {
 		e.Bot, e.Channel, e.Chat, e.Score = "shop", "web", e.ID, 3
 		lines = append(e.AppendJSON(lines, ""), '\n')
 	}
-	events := writeTempFile(t, "events.ndjson", string(lines))
+	events := testutil.TempFile(t, "events.ndjson", string(lines))
 	_, replayed, _ := runCommand(t, "", "replay", events)
 	require.Equal(t, 4.0, metricValue(replayed, collectors.BaselineObservations.Name, `kpi="csat"`))
 	require.Equal(t, 12.0, metricValue(replayed, collectors.BaselineObserved.Name, `kpi="csat"`))

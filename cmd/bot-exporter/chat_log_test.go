@@ -16,6 +16,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -66,7 +67,7 @@ func TestEveryCommandReadsAChatLog(t *testing.T) {
 }
 
 func TestWhyDoesNotReportAnUnknownKPIAsZero(t *testing.T) {
-	file := writeTempFile(t, "shop.csv", chatLog)
+	file := testutil.TempFile(t, "shop.csv", chatLog)
 	require.Contains(t, transcript(t, "why BotFallbackRateHigh "+file),
 		"unknown, because no column was recognized for fallbacks. If a column has this data, add --column fallback=NAME\nexit code 1")
 	require.Contains(t, transcript(t, "why BotHandoverRateHigh "+file), "unknown, because no column was recognized for handover requests")
@@ -74,7 +75,7 @@ func TestWhyDoesNotReportAnUnknownKPIAsZero(t *testing.T) {
 }
 
 func TestChatLogWithoutHumanAgentsHasNoMissedHandoverRate(t *testing.T) {
-	got := transcript(t, "report --format=csv "+writeTempFile(t, "shop.csv", "chat,role,time,escalated\n"+
+	got := transcript(t, "report --format=csv "+testutil.TempFile(t, "shop.csv", "chat,role,time,escalated\n"+
 		"a,user,2026-03-02 09:00:00,true\na,bot,2026-03-02 09:00:05,true\nb,user,2026-03-02 10:00:00,false\nb,bot,2026-03-02 10:00:05,false\n"))
 	require.Contains(t, got, "Handover,Handover rate of chats,ratio,0.5,")
 	require.Contains(t, got, "Handover,Unanswered,ratio,,")
@@ -94,13 +95,13 @@ func TestChatsThatAnExportCutsOffAreNoIncident(t *testing.T) {
 			}
 		}
 	}
-	file := writeTempFile(t, "shop.csv", log.String())
+	file := testutil.TempFile(t, "shop.csv", log.String())
 	require.NotContains(t, transcript(t, "verdict --from=2026-03-05T09:30:00Z "+file), "exit code 3")
 	require.Contains(t, transcript(t, "why BotChatsAbandoned "+file), "Overall, 0% of")
 }
 
 func TestReportByDayHasNoBreakdowns(t *testing.T) {
-	command := "report --format=csv " + writeTempFile(t, "shop.csv", chatLog)
+	command := "report --format=csv " + testutil.TempFile(t, "shop.csv", chatLog)
 	require.Contains(t, transcript(t, command), "Weekdays and hours")
 	require.NotContains(t, transcript(t, command+" --by=day"), "Weekdays and hours")
 }
@@ -123,14 +124,14 @@ func TestHTMLReportRepeatsTheWarningsAboutItsInput(t *testing.T) {
 
 func TestVariableForOneCommandDoesNotStopAnother(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_FORMAT", "html")
-	file := writeTempFile(t, "shop.csv", chatLog)
+	file := testutil.TempFile(t, "shop.csv", chatLog)
 	for _, command := range []string{"replay", "check", "why BotChatsAbandoned", "backfill --step=4m --dry-run"} {
 		require.NotContains(t, transcript(t, command+" "+file), "exit code", command)
 	}
 }
 
 func TestBackfillAcceptsAFormatOrATimeAfterTo(t *testing.T) {
-	command := "backfill --step=4m --log.level=error " + writeTempFile(t, "shop.csv", chatLog)
+	command := "backfill --step=4m --log.level=error " + testutil.TempFile(t, "shop.csv", chatLog)
 	firstDay := transcript(t, command+" --to=openmetrics --until=2026-03-02")
 	require.Contains(t, firstDay, "# EOF")
 	require.Equal(t, firstDay, transcript(t, command+" --format=openmetrics --to=2026-03-02"))

@@ -6,6 +6,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/text/encoding/unicode"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // A spreadsheet must not evaluate the values that the chats command exports as formulas, because
@@ -15,7 +17,7 @@ func TestChatsExportsRowsThatAreSafeForSpreadsheets(t *testing.T) {
 	event := func(id, kind, more string) string {
 		return `{"specversion":"1.0","id":"` + id + `","source":"/bots/shop/v1","type":"bot.` + kind + `","time":"2026-03-02T08:00:0` + id + `Z","data":{"bot":"shop",` + more + `}}` + "\n"
 	}
-	path := writeTempFile(t, "events.ndjson", event("1", "message.user", `"channel":"web","chat":"+41791234567","user":"secret","topic":"=1+1, \"<é>\""`)+
+	path := testutil.TempFile(t, "events.ndjson", event("1", "message.user", `"channel":"web","chat":"+41791234567","user":"secret","topic":"=1+1, \"<é>\""`)+
 		event("2", "message.bot", `"channel":"web","chat":"+41791234567"`)+
 		event("3", "chat.ended", `"channel":"web","chat":"+41791234567"`)+
 		event("4", "csat.submitted", `"channel":"web","chat":"+41791234567","score":4`)+
@@ -66,7 +68,7 @@ func TestChatsExportUsesTheConfiguredTimeZone(t *testing.T) {
 		"Europe/Berlin":       {"2026-11-09T23:30:00Z", "2026-11-10", "2026-11-10T00:30:00+01:00", "2026-11-10 00:30:00"},
 	} {
 		t.Run(zone, func(t *testing.T) {
-			path := writeTempFile(t, "events.ndjson", `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"`+c.at+
+			path := testutil.TempFile(t, "events.ndjson", `{"specversion":"1.0","id":"1","source":"/b","type":"bot.message.user","time":"`+c.at+
 				`","data":{"bot":"shop","channel":"web","chat":"c","user":"u"}}`)
 			args := []string{"chats", "--events=" + path, "--time.zone=" + zone, "--from=" + c.day, "--to=" + c.day}
 			code, out, text := runCommand(t, "", args...)
@@ -87,7 +89,7 @@ func TestChatsExportExplainsRowsThatAreNotChats(t *testing.T) {
 		return `{"specversion":"1.0","id":"` + chat + `","source":"/b","type":"bot.` + kind + `","time":"2026-03-02T08:00:00Z",` +
 			`"data":{"bot":"shop","channel":"web","chat":"` + chat + `","user":"u"}}` + "\n"
 	}
-	path := writeTempFile(t, "events.ndjson", event("message.bot", "greeting")+event("message.user", "question"))
+	path := testutil.TempFile(t, "events.ndjson", event("message.bot", "greeting")+event("message.user", "question"))
 	code, out, text := runCommand(t, "", "chats", "--events="+path)
 	require.Zero(t, code, text)
 	require.Contains(t, out, ",greeting,2026-03-02T08:00:00Z,,,,")

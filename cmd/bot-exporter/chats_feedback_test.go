@@ -2,13 +2,14 @@ package main
 
 import (
 	"fmt"
-	"os"
 	"regexp"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // ratedChats writes an event file. The ID of each chat ends in its ratings, with u for a thumb up and d for a thumb down.
@@ -27,7 +28,7 @@ func ratedChats(t *testing.T) string {
 		}
 		add("chat.ended", thumbs, "")
 	}
-	return writeTempFile(t, "events.ndjson", strings.Join(events, "\n"))
+	return testutil.TempFile(t, "events.ndjson", strings.Join(events, "\n"))
 }
 
 func ratedChatIDs(text string) string {
@@ -65,7 +66,6 @@ func TestReportSuggestsAnExportInsteadOfShowingIDs(t *testing.T) {
 	t.Chdir(t.TempDir())
 	code, _, text = runCommand(t, "", strings.Fields(command[1])...)
 	require.Zero(t, code, text)
-	exported, err := os.ReadFile("chats-by-feedback.csv")
-	require.NoError(t, err)
-	assert.Equal(t, "id_udd id_d", ratedChatIDs(string(exported)))
+	exported := testutil.ReadText(t, "chats-by-feedback.csv")
+	assert.Equal(t, "id_udd id_d", ratedChatIDs(exported))
 }

@@ -6,16 +6,18 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
 	code, out, _ := runCommand(t, "", "check-config")
 	require.Equal(t, 0, code)
 	require.Regexp(t, `\nlimits:\n(  #.*\n)+  bots: 100\n`, out)
-	code, again, _ := runCommand(t, "", "check-config", "--config.file="+writeTempFile(t, "all.yml", out))
+	code, again, _ := runCommand(t, "", "check-config", "--config.file="+testutil.TempFile(t, "all.yml", out))
 	require.Equal(t, 0, code)
 	require.Equal(t, out, again, "the output must be a valid configuration file")
-	code, out, _ = runCommand(t, "", "check-config", "--format=json", "--time.zone=Europe/Rome", "--config.file="+writeTempFile(t, "c.yml", "limits: {clicks: 9}\n"))
+	code, out, _ = runCommand(t, "", "check-config", "--format=json", "--time.zone=Europe/Rome", "--config.file="+testutil.TempFile(t, "c.yml", "limits: {clicks: 9}\n"))
 	require.Equal(t, 0, code)
 	var numbers map[string]string
 	require.NoError(t, json.Unmarshal([]byte(out), &numbers))
@@ -51,7 +53,7 @@ func TestCheckConfigPrintsSettingsAndExplainsErrors(t *testing.T) {
 		"limits: {bots: 1": "line 1",
 	} {
 		t.Run(text, func(t *testing.T) {
-			printed := transcript(t, "check-config --config.file="+writeTempFile(t, "c.yml", text))
+			printed := transcript(t, "check-config --config.file="+testutil.TempFile(t, "c.yml", text))
 			require.Regexp(t, `(?s)^! bot-exporter: .*\nexit code 1\n$`, printed)
 			require.Contains(t, strings.ReplaceAll(printed, "\n! ", "\n"), wantText, text)
 		})
@@ -92,7 +94,7 @@ func TestConfigurationErrorsRecognizeEveryFlag(t *testing.T) {
 			if section, key, ok := strings.Cut(f.Name, "."); ok {
 				text = section + ":\n  " + key + ":"
 			}
-			if printed := transcript(t, "check-config --config.file="+writeTempFile(t, "c.yml", text)); strings.Contains(printed, "exit code") {
+			if printed := transcript(t, "check-config --config.file="+testutil.TempFile(t, "c.yml", text)); strings.Contains(printed, "exit code") {
 				require.Contains(t, printed, "this is set with a command-line flag")
 			}
 		})

@@ -117,7 +117,7 @@ func TestCheckExplainsEachSpanOfSavedTraces(t *testing.T) {
 }
 
 func TestCheckReportsFindingsAndExitCodes(t *testing.T) {
-	good := strings.Join(strings.SplitN(readSample(t), "\n", 6)[:5], "\n")
+	good := strings.Join(strings.SplitN(testutil.ReadText(t, sample), "\n", 6)[:5], "\n")
 	code, out, end := runCommand(t, good, "check", "-")
 	require.Equal(t, 0, code)
 	require.Empty(t, out)
@@ -145,17 +145,10 @@ func TestCheckReportsFindingsAndExitCodes(t *testing.T) {
 		require.Equal(t, 2, code)
 		require.Empty(t, out)
 		require.Contains(t, text, "failed to read standard input: unsupported format: the input is compressed with bzip2;")
-		code, _, text = runCommand(t, "", command, sample, "--config.file="+writeTempFile(t, "c.yml", "chats: {idle: 1h}"))
+		code, _, text = runCommand(t, "", command, sample, "--config.file="+testutil.TempFile(t, "c.yml", "chats: {idle: 1h}"))
 		require.Equal(t, 2, code)
 		require.Contains(t, text, "unknown setting chats.idle")
 	}
-}
-
-func readSample(t *testing.T) string {
-	t.Helper()
-	b, err := os.ReadFile(sample)
-	require.NoError(t, err)
-	return string(b)
 }
 
 func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
@@ -180,7 +173,7 @@ func TestCheckReadsTheLastMessagesOfTheStream(t *testing.T) {
 }
 
 func TestExplainNumbersTheEventsOnOneLine(t *testing.T) {
-	file := writeTempFile(t, "events.json", "[{}, {}, {}]\n{}\n")
+	file := testutil.TempFile(t, "events.json", "[{}, {}, {}]\n{}\n")
 	require.Regexp(t, `(?ms)^line 1: .*^line 1, event 2: .*^line 1, event 3: .*^line 2: `, transcript(t, "check --explain "+file))
 	require.NotContains(t, transcript(t, "check "+file), "event 2")
 }

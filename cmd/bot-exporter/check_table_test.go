@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // checkedTable is sorted with the newest row first, and has a gap of several weeks.
@@ -17,7 +19,7 @@ a,2026-03-09T10:00:00Z,user,private words
 `
 
 func TestCheckExplainsTheRowsOfATable(t *testing.T) {
-	file := writeTempFile(t, "shop.csv", checkedTable)
+	file := testutil.TempFile(t, "shop.csv", checkedTable)
 	code, out, totals := runCommand(t, "", "check", file)
 	require.Equal(t, 0, code, totals)
 	require.Contains(t, out, "chat=session_id")
@@ -52,7 +54,7 @@ func TestCheckSuggestsColumnsForALikelyMistakeInATable(t *testing.T) {
 	for i := range 10 {
 		table += fmt.Sprintf("c%d,{{user.id}},2026-03-09T10:00:0%dZ,%s,hello\n", i/2, i, []string{"user", "bot"}[i%2])
 	}
-	file := writeTempFile(t, "shop.csv", table)
+	file := testutil.TempFile(t, "shop.csv", table)
 	out := transcript(t, "check --strict --column=user=user_id "+file)
 	require.Equal(t, 1, strings.Count(out, "hint: the user column contains a placeholder instead of an ID"), out)
 	require.Contains(t, out, "exit code 1")
@@ -61,7 +63,7 @@ func TestCheckSuggestsColumnsForALikelyMistakeInATable(t *testing.T) {
 }
 
 func TestCheckSuggestsNoColumnForAPlaceholderAsTheChannel(t *testing.T) {
-	file := writeTempFile(t, "shop.csv", "session_id,channel,timestamp,role,text\n"+
+	file := testutil.TempFile(t, "shop.csv", "session_id,channel,timestamp,role,text\n"+
 		"a,{{channel}},2026-03-09T10:00:00Z,user,hello\na,{{channel}},2026-03-09T10:00:02Z,bot,hello\n")
 	doc := runJSON[checkDocument](t, 0, "", "check", "--strict", "--column=channel=channel", file)
 	require.Empty(t, doc.Findings)

@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // openTerminal returns both ends of a new pseudo-terminal.
@@ -42,7 +44,7 @@ func TestCheckAbbreviatesFindingsOnATerminal(t *testing.T) {
 
 func TestCheckErasesTheProgressBarBeforeEachLine(t *testing.T) {
 	screen, terminal := openTerminal(t)
-	file := writeTempFile(t, "events.ndjson", "{}\n")
+	file := testutil.TempFile(t, "events.ndjson", "{}\n")
 	code := make(chan int, 1)
 	go func() {
 		defer terminal.Close()

@@ -69,7 +69,7 @@ func TestBackupRestoresCheckpointAndKey(t *testing.T) {
 	require.Equal(t, 0, code, text)
 	require.Regexp(t, `^backed up the checkpoint at sequence 500, which includes the events stored until 20\S+Z\n$`, text)
 	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
-	saved := writeTempFile(t, "backup.tar", backup)
+	saved := testutil.TempFile(t, "backup.tar", backup)
 	code, text, _ = runCommand(t, "", "checkpoint", "verify", saved)
 	require.Equal(t, 0, code)
 	require.Equal(t, saved+": intact\n", text)
@@ -155,16 +155,16 @@ func TestBackupErrorsHaveARemedy(t *testing.T) {
 			_, err := io.WriteString(w, backup)
 			return err
 		}))
-		return writeTempFile(t, name, b.String())
+		return testutil.TempFile(t, name, b.String())
 	}
 	future := binary.LittleEndian.AppendUint32([]byte("BOTXSNAP"), 99)
 	future = binary.LittleEndian.AppendUint32(future, crc32.Checksum(future, crc32.MakeTable(crc32.Castagnoli)))
 	for file, want := range map[string]string{
-		compressed("b.tar.gz"):                              "the file is compressed; decompress it first, for example with gunzip",
-		compressed("b.tar.zst"):                             "the file is compressed; decompress it first, for example with unzstd",
-		writeTempFile(t, "cut.tar", backup[:2000]):          "the file is incomplete or is not a backup; copy the backup again",
-		writeTempFile(t, "key.tar", backup[:520]):           "the file is incomplete or is not a backup; copy the backup again",
-		writeTempFile(t, "new.snap", string(future)+"rest"): "unsupported format version 99",
+		compressed("b.tar.gz"):                                  "the file is compressed; decompress it first, for example with gunzip",
+		compressed("b.tar.zst"):                                 "the file is compressed; decompress it first, for example with unzstd",
+		testutil.TempFile(t, "cut.tar", backup[:2000]):          "the file is incomplete or is not a backup; copy the backup again",
+		testutil.TempFile(t, "key.tar", backup[:520]):           "the file is incomplete or is not a backup; copy the backup again",
+		testutil.TempFile(t, "new.snap", string(future)+"rest"): "unsupported format version 99",
 	} {
 		for _, command := range []string{"verify", "inspect", "restore"} {
 			t.Run(command+" "+filepath.Base(file), func(t *testing.T) {
@@ -182,7 +182,7 @@ func TestBackupErrorsHaveARemedy(t *testing.T) {
 	store, err := storage.Open(storage.Config{Dir: cli.CheckpointDir(dir)})
 	require.NoError(t, err)
 	defer func() { require.NoError(t, store.Close()) }()
-	for _, command := range []string{"checkpoint restore " + writeTempFile(t, "b.tar", backup), "users rekey"} {
+	for _, command := range []string{"checkpoint restore " + testutil.TempFile(t, "b.tar", backup), "users rekey"} {
 		require.Contains(t, transcript(t, command+" --storage.path="+dir), "in use by another process; stop the exporter")
 	}
 	for _, command := range []string{"checkpoint backup", "checkpoint verify", "users rekey"} {

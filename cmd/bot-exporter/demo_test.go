@@ -23,7 +23,7 @@ func TestDemoFillsEveryModuleAndCleansUp(t *testing.T) {
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	d := waitForListener(t, startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0", "--receive.listen-address=127.0.0.1:0", "--chats-per-hour=300", "--log.level=info",
-		"--time.zone=Asia/Tokyo", "--config.file="+writeTempFile(t, "c.yml", "limits: {series: 12345}")))
+		"--time.zone=Asia/Tokyo", "--config.file="+testutil.TempFile(t, "c.yml", "limits: {series: 12345}")))
 	for _, m := range collectors.Catalog() {
 		d.Until(m.Name+" has a nonzero metric", func() bool {
 			_, text := d.Get("/metrics")
@@ -67,7 +67,7 @@ func TestDemoPrintsCommandsThatFindTheBadRelease(t *testing.T) {
 	t.Setenv("TMPDIR", t.TempDir())
 	p := startProgram(t, "demo", "--web.listen-address=127.0.0.1:0", "--nats.embedded.address=127.0.0.1:0",
 		"--receive.listen-address=127.0.0.1:0", "--time.zone=America/Phoenix",
-		"--config.file="+writeTempFile(t, "my settings.yml", "events: {type_prefix: com.acme.}"))
+		"--config.file="+testutil.TempFile(t, "my settings.yml", "events: {type_prefix: com.acme.}"))
 	d := &proctest.Server{Process: p, Address: p.Find(regexp.MustCompile(`Open the report: http://(\S+)/report\n`))}
 	require.True(t, strings.HasPrefix(p.Out.String(), "Open the report"), "the report's address must come first")
 	paste := func(command string, wantCode int) string {

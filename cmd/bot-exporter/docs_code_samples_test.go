@@ -119,9 +119,8 @@ func TestTypeScriptSnippetPublishesEvents(t *testing.T) {
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Skipf("npm failed to install the test's dependencies (%v, deadline %s): %s", err, npmTimeout, out)
 	}
-	helper, err := os.ReadFile("../../deploy/events/events.ts")
-	require.NoError(t, err)
-	for name, text := range map[string]string{"events.ts": string(helper), "publish.ts": snippet(t, natsGuide, "ts"), "more.ts": moreTypeScript} {
+	helper := testutil.ReadText(t, "../../deploy/events/events.ts")
+	for name, text := range map[string]string{"events.ts": helper, "publish.ts": snippet(t, natsGuide, "ts"), "more.ts": moreTypeScript} {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, name), []byte(text), 0o600))
 	}
 	run(nil, "node", "node_modules/typescript/bin/tsc", "--strict", "--target", "es2022", "--module", "nodenext", "--exactOptionalPropertyTypes", "--skipLibCheck", "publish.ts", "more.ts")

@@ -1,21 +1,20 @@
 package main
 
 import (
-	"os"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestDocumentedCommonFieldsMatchTheSchema(t *testing.T) {
-	page, err := os.ReadFile("../../deploy/events/fields.md")
-	require.NoError(t, err)
-	require.Contains(t, string(page), "Every event type requires `bot` and `channel`. "+
+	page := testutil.ReadText(t, "../../deploy/events/fields.md")
+	require.Contains(t, page, "Every event type requires `bot` and `channel`. "+
 		"The `chat` field is required except in `custom`, `llm.called`, `tool.called`, `guardrail.checked` and `evaluation.given` events. "+
 		"These event types do not affect the chat or user metrics.")
-	require.Contains(t, string(page), "The `user` field is required in `chat.started` and `message.user` events.")
+	require.Contains(t, page, "The `user` field is required in `chat.started` and `message.user` events.")
 	for _, f := range event.Fields() {
 		for _, k := range event.Kinds() {
 			want := map[string]bool{

@@ -18,7 +18,7 @@ import (
 func TestEmptyStatusPageShowsACommandThatSendsAnEvent(t *testing.T) {
 	testutil.Slow(t)
 	d := startServe(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--receive",
-		"--receive.listen-address=127.0.0.1:0", "--config.file="+writeTempFile(t, "c.yml", `events: {type_prefix: "it's."}`))
+		"--receive.listen-address=127.0.0.1:0", "--config.file="+testutil.TempFile(t, "c.yml", `events: {type_prefix: "it's."}`))
 	receiver := "http://" + d.Find(receiverAddress) + "/"
 	var page string
 	waitForPage := func(text string) {
@@ -51,10 +51,10 @@ func TestWarningAboutRejectedEventsNamesACommandThatShowsThem(t *testing.T) {
 		_, err := nc.Request("bot.events.shop", []byte(e), proctest.Timeout)
 		require.NoError(t, err)
 	}
-	config := "--config.file=" + writeTempFile(t, "my settings.yml", "events: {type_prefix: acme.}")
+	config := "--config.file=" + testutil.TempFile(t, "my settings.yml", "events: {type_prefix: acme.}")
 	for name, input := range map[string]string{
 		"stream": "--nats.url=" + url,
-		"file":   writeTempFile(t, "my events.ndjson", strings.Join(events, "\n")),
+		"file":   testutil.TempFile(t, "my events.ndjson", strings.Join(events, "\n")),
 	} {
 		t.Run(name, func(t *testing.T) {
 			code, _, log := runProgram(t, "", "chats", config, input)

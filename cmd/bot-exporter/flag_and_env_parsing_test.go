@@ -7,6 +7,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -30,7 +31,7 @@ func TestFlagsAcceptUnambiguousSpellings(t *testing.T) {
 	code, text, _ := runProgram(t, "", "report", sample, "--from=2026-03-02", "--to=2026-03-02", "--format=CSV", "--by=Day, bot")
 	require.Equal(t, 0, code)
 	require.True(t, strings.HasPrefix(text, "module,kpi,unit,day,bot,value,previous\r\n"), text[:100])
-	t.Setenv("BOT_EXPORTER_CONFIG_FILE", writeTempFile(t, "c.yml", "limits: {bots: 7}")+"\r")
+	t.Setenv("BOT_EXPORTER_CONFIG_FILE", testutil.TempFile(t, "c.yml", "limits: {bots: 7}")+"\r")
 	_, text, _ = runProgram(t, "", "check-config")
 	require.Contains(t, text, "bots: 7\n")
 	_, _, text = runProgram(t, "", "receive", "--otlp.max-bytes=67108864", "--nats.subjects=none")

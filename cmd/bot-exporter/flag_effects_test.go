@@ -17,6 +17,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/daemon"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -109,11 +110,11 @@ func TestEveryFlagOfServe(t *testing.T) {
 		"receive.segment-attribute": TestOwnAttributeNamesAreRead,
 	}
 	headers := func(value string) string {
-		return writeTempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: "+value+"}}")
+		return testutil.TempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: "+value+"}}")
 	}
 	const large = `{"specversion":"1.0","id":"large","source":"/b","type":"bot.message.user","data":{"bot":"shop","channel":"web","chat":"c","user":"u","text":"`
 	rows := map[string]flagEffect{
-		"config.file": {writeTempFile(t, "c.yml", "limits: {series: 12345}\nusers: {windows: [2d]}\nevents: {max_bytes: 2000000}"), func(d probedProcess) bool {
+		"config.file": {testutil.TempFile(t, "c.yml", "limits: {series: 12345}\nusers: {windows: [2d]}\nevents: {max_bytes: 2000000}"), func(d probedProcess) bool {
 			limit := d.value("bot_exporter_series_limit")
 			_, kpis := d.Get("/kpis.csv") // The KPI names in the CSV include the configured users.windows.
 			return limit == 12345 && strings.Contains(kpis, "Unique users (last 2d)") && d.stream().MaxMsgSize >= 2000000 &&
@@ -130,7 +131,7 @@ func TestEveryFlagOfServe(t *testing.T) {
 		"log.format": {"json", func(d probedProcess) bool { return strings.Contains(d.Err.String(), `"msg":`) }},
 
 		"checkpoint.interval": {"10ms", func(d probedProcess) bool { return len(checkpointFiles(t, d.dir)) > 1 }},
-		"users.key-file": {writeTempFile(t, "k", "0123456789abcdef0123456789abcdef"), func(d probedProcess) bool {
+		"users.key-file": {testutil.TempFile(t, "k", "0123456789abcdef0123456789abcdef"), func(d probedProcess) bool {
 			_, err := os.Stat(filepath.Join(d.dir, "checkpoints/users.key"))
 			return err != nil
 		}},
@@ -147,7 +148,7 @@ func TestEveryFlagOfServe(t *testing.T) {
 			return postEvent(t, strings.TrimPrefix(d.receiverURL(), "http://"), "1", func(r *http.Request) { r.Header.Set("Authorization", "Bearer t") }) == http.StatusAccepted
 		}},
 		"receive.listen-address": {"127.0.0.3:0", func(d probedProcess) bool { return strings.Contains(d.receiverURL(), "127.0.0.3") }},
-		"receive.tokens-file": {writeTempFile(t, "tokens", "t"), func(d probedProcess) bool {
+		"receive.tokens-file": {testutil.TempFile(t, "tokens", "t"), func(d probedProcess) bool {
 			status, _, _ := d.request("POST", d.receiverURL())
 			return status == http.StatusUnauthorized
 		}},
@@ -226,14 +227,14 @@ func TestEveryFlagOfReceive(t *testing.T) {
 		return status
 	}
 	rows := map[string]flagEffect{
-		"config.file": {writeTempFile(t, "c.yml", "events: {type_prefix: other.}"), func(d probedProcess) bool {
+		"config.file": {testutil.TempFile(t, "c.yml", "events: {type_prefix: other.}"), func(d probedProcess) bool {
 			return postEvent(t, d.Address, "1", func(r *http.Request) { r.Header.Set("Authorization", "Bearer t") }) != http.StatusAccepted
 		}},
 		"log.format":             {"json", func(d probedProcess) bool { return strings.Contains(d.Err.String(), `"msg":`) }},
-		"receive.tokens-file":    {writeTempFile(t, "tokens", "t"), func(d probedProcess) bool { return postEvent(t, d.Address, "2") == http.StatusUnauthorized }},
+		"receive.tokens-file":    {testutil.TempFile(t, "tokens", "t"), func(d probedProcess) bool { return postEvent(t, d.Address, "2") == http.StatusUnauthorized }},
 		"receive.otlp.max-bytes": {"100B", func(d probedProcess) bool { return status(d, "/v1/traces") == http.StatusRequestEntityTooLarge }},
 		"receive.listen-address": {"127.0.0.3:0", func(d probedProcess) bool { return strings.HasPrefix(d.Address, "127.0.0.3:") }},
-		"receive.web.config.file": {writeTempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: deny}}"), func(d probedProcess) bool {
+		"receive.web.config.file": {testutil.TempFile(t, "web.yml", "http_server_config: {headers: {X-Frame-Options: deny}}"), func(d probedProcess) bool {
 			_, _, h := d.request("GET", d.URL()+"/-/ready")
 			return h.Get("X-Frame-Options") == "deny"
 		}},

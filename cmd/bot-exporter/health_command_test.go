@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestExporterURLUsesTheFirstTCPAddress(t *testing.T) {
@@ -59,7 +61,7 @@ func TestHealthChecksReadiness(t *testing.T) {
 	defer locked.Close()
 	for config, want := range map[string]int{"basic_auth: {username: u, password: secret}": 0, "{}": 1, "nonsense: 1": 2} {
 		t.Run(config, func(t *testing.T) {
-			code, _, text := runCommand(t, "", "health", locked.URL, "--http.config.file="+writeTempFile(t, "http.yml", config))
+			code, _, text := runCommand(t, "", "health", locked.URL, "--http.config.file="+testutil.TempFile(t, "http.yml", config))
 			require.Equal(t, want, code, text)
 		})
 	}

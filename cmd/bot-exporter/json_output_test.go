@@ -4,7 +4,6 @@ import (
 	"encoding/csv"
 	"encoding/json"
 	"fmt"
-	"os"
 	"path/filepath"
 	"strconv"
 	"strings"
@@ -12,6 +11,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // runJSON runs a command, and decodes its standard output as a single JSON value.
@@ -79,15 +80,14 @@ func TestOutputFormatFollowsTheFileExtension(t *testing.T) {
 		{"check --explain", "c.txt", "line 1 ", ""},
 	} {
 		t.Run(c.command+" "+c.file, func(t *testing.T) {
-			events := writeTempFile(t, "events.ndjson", abandonedChats(0))
+			events := testutil.TempFile(t, "events.ndjson", abandonedChats(0))
 			path := filepath.Join(t.TempDir(), c.file)
 			code, out, stderr := runCommand(t, "", append(strings.Fields(c.command), "--events="+events, "--output="+path)...)
 			require.Equal(t, 0, code, stderr)
 			require.Empty(t, out)
 			require.Contains(t, stderr, c.warning)
-			written, err := os.ReadFile(path)
-			require.NoError(t, err)
-			require.True(t, strings.HasPrefix(string(written), c.start), string(written))
+			written := testutil.ReadText(t, path)
+			require.True(t, strings.HasPrefix(written, c.start), written)
 		})
 	}
 }
@@ -107,7 +107,7 @@ func abandonedChats(unanswered int) string {
 }
 
 func TestWhyJSONHasTheWholeAnswer(t *testing.T) {
-	file := writeTempFile(t, "events.ndjson", abandonedChats(50))
+	file := testutil.TempFile(t, "events.ndjson", abandonedChats(50))
 	answer := runJSON[map[string]json.RawMessage](t, 0, "", "why", "BotChatsAbandoned", file, "--from=2026-03-09T15:00:00Z",
 		"--chat-url=https://crm/{chat}")
 	require.JSONEq(t, `"2026-03-09T15:00:00Z"`, string(answer["since"]))
@@ -127,7 +127,7 @@ func TestWhyJSONHasTheWholeAnswer(t *testing.T) {
 
 func TestChatsJSONHasNoOutcomeForAnOpenChat(t *testing.T) {
 	event := strings.Replace(eventLine(0, "message.user", "c", `,"user":"u"`), "2026-03-09T10:00:00Z", time.Now().Format(time.RFC3339), 1)
-	rows := runJSON[[]map[string]any](t, 0, event, "chats", "-", "--config.file="+writeTempFile(t, "c.yml", "chats: {idle_timeout: 24h}"))
+	rows := runJSON[[]map[string]any](t, 0, event, "chats", "-", "--config.file="+testutil.TempFile(t, "c.yml", "chats: {idle_timeout: 24h}"))
 	require.Len(t, rows, 1)
 	require.Subset(t, rows[0], map[string]any{"outcome": nil, "length_seconds": nil, "handover_unanswered": nil, "initiator": "user"})
 }

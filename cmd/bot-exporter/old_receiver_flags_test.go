@@ -6,6 +6,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestHelpShowsOnlyTheReceiverFlagsOfServe(t *testing.T) {
@@ -23,7 +25,7 @@ func TestHelpShowsOnlyTheReceiverFlagsOfServe(t *testing.T) {
 }
 
 func TestVariablesOfServeDoNotChangeASeparateReceiver(t *testing.T) {
-	t.Setenv("BOT_EXPORTER_RECEIVE_TOKENS_FILE", writeTempFile(t, "tokens", "t"))
+	t.Setenv("BOT_EXPORTER_RECEIVE_TOKENS_FILE", testutil.TempFile(t, "tokens", "t"))
 	natsURL, _ := startBroker(t)
 	r := startReceive(t, "--nats.url="+natsURL)
 	r.Ready()

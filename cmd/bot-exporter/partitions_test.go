@@ -97,12 +97,11 @@ func TestPartitionsCommandPrintsWorkingConfiguration(t *testing.T) {
 	require.Empty(t, invalid.Issues)
 	require.Len(t, account.Mappings, 1)
 
-	shipped, err := os.ReadFile("../../deploy/prometheus/prometheus.yml")
-	require.NoError(t, err)
+	shipped := testutil.ReadText(t, "../../deploy/prometheus/prometheus.yml")
 	comments := regexp.MustCompile(` +#.*`)
 	for _, line := range lines(comments.ReplaceAllString(output("--show=prometheus"), "")) {
 		if !strings.Contains(line, "targets") {
-			require.Contains(t, comments.ReplaceAllString(string(shipped), ""), line+"\n", "the printed job must match the shipped prometheus.yml")
+			require.Contains(t, comments.ReplaceAllString(shipped, ""), line+"\n", "the printed job must match the shipped prometheus.yml")
 		}
 	}
 }
@@ -126,7 +125,7 @@ func TestPartitionsCommandPrintsSufficientPermissions(t *testing.T) {
 			publish: ["$JS.API.>", "bot.events.bot-exporter.check.*", "bot.p.*.bot-exporter.check.*", "_INBOX.>"], subscribe: ["_INBOX.>"]
 		} }
 	] }`)
-	login := []string{"--nats.url=" + s.URL(), "--nats.password-file=" + writeTempFile(t, "password", "secret")}
+	login := []string{"--nats.url=" + s.URL(), "--nats.password-file=" + testutil.TempFile(t, "password", "secret")}
 	for _, command := range []string{
 		"partitions --count=2 --create --nats.user=admin",
 		"partitions --count=2 --check --nats.user=check",

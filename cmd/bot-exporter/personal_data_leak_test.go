@@ -4,13 +4,14 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"strings"
 	"syscall"
 	"testing"
 
 	"github.com/nats-io/nats.go"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // These marker strings are used to detect leaks. Every personal value in the test events contains
@@ -57,7 +58,7 @@ func personalEvents() []string {
 // of commands.
 func TestPersonalDataDoesNotLeak(t *testing.T) {
 	dir := t.TempDir()
-	key := writeTempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
+	key := testutil.TempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
 	flags := []string{"--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path=" + dir, "--users.key-file=" + key,
 		"--log.level=debug", "--web.enable-lifecycle", "--checkpoint.interval=50ms"}
 	d := startServe(t, flags...)
@@ -125,11 +126,10 @@ func TestPersonalDataDoesNotLeak(t *testing.T) {
 		files := checkpointFiles(t, dir)
 		require.NotEmpty(t, files)
 		for i, name := range files {
-			b, err := os.ReadFile(name)
-			require.NoError(t, err)
+			b := testutil.ReadText(t, name)
 			// Only the newest checkpoint must contain visibleLabel, because older checkpoints may
 			// predate the events.
-			clean(name, string(b), i == len(files)-1 || strings.Contains(string(b), visibleLabel))
+			clean(name, b, i == len(files)-1 || strings.Contains(b, visibleLabel))
 		}
 	}
 	d.Until("a checkpoint includes all events", func() bool {

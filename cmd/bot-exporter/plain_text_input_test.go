@@ -5,6 +5,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestPlainTextIsExplainedWithoutQuotingIt(t *testing.T) {
@@ -17,7 +19,7 @@ func TestPlainTextIsExplainedWithoutQuotingIt(t *testing.T) {
 		"iPhone with commas":  {"[12/03/2026, 09:15:02] Zelda: hello, my parcel, please\n", transcript},
 		"prose":               {"Zelda asked about a parcel.\n", "looks like plain text; "},
 	} {
-		file := writeTempFile(t, "chat.txt", strings.Repeat(c.lines, 20))
+		file := testutil.TempFile(t, "chat.txt", strings.Repeat(c.lines, 20))
 		for _, command := range []string{"report", "chats", "replay", "check", "why BotSilent", "verdict --from=1d", "backfill --dry-run"} {
 			t.Run(name+"/"+command, func(t *testing.T) {
 				code, out, stderr := runCommand(t, "", append(strings.Fields(command), file)...)

@@ -44,9 +44,9 @@ func postEvent(t *testing.T, address, id string, change ...func(*http.Request)) 
 func TestReceiverEnforcesBasicAuth(t *testing.T) {
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	require.NoError(t, err)
-	users := writeTempFile(t, "web.yml", "basic_auth_users: {shop: "+string(hash)+"}\n")
+	users := testutil.TempFile(t, "web.yml", "basic_auth_users: {shop: "+string(hash)+"}\n")
 	natsURL, _ := startBroker(t)
-	for flag, wantText := range map[string]string{"--tokens-file=" + writeTempFile(t, "none", "\n"): "is empty", "--prices.file=/none": "read price list: "} {
+	for flag, wantText := range map[string]string{"--tokens-file=" + testutil.TempFile(t, "none", "\n"): "is empty", "--prices.file=/none": "read price list: "} {
 		t.Run(wantText, func(t *testing.T) {
 			code, _, text := runProgram(t, "", "receive", "--nats.url="+natsURL, "--web.listen-address=127.0.0.1:0", flag)
 			require.NotZero(t, code)

@@ -31,7 +31,7 @@ func requireTLSFails(t *testing.T, address string) {
 
 func TestTokenFileWithoutTokensMakesOnlyTheReceiverUnready(t *testing.T) {
 	testutil.Slow(t)
-	tokens := writeTempFile(t, "tokens", "Staging:\n")
+	tokens := testutil.TempFile(t, "tokens", "Staging:\n")
 	d, receiver := startServeWithReceiver(t, "--receive.tokens-file="+tokens)
 	d.Ready()
 	code, _, text := runProgram(t, "", "health", receiver)
@@ -50,7 +50,7 @@ func TestStatusPageShowsWrongPasswordsRateLimitsAndTLS(t *testing.T) {
 	testutil.Slow(t)
 	hash, err := bcrypt.GenerateFromPassword([]byte("secret"), bcrypt.MinCost)
 	require.NoError(t, err)
-	config := writeTempFile(t, "web.yml", "basic_auth_users: {shop: "+string(hash)+"}\nrate_limit: {interval: 1h, burst: 1}\n")
+	config := testutil.TempFile(t, "web.yml", "basic_auth_users: {shop: "+string(hash)+"}\nrate_limit: {interval: 1h, burst: 1}\n")
 	d, receiver := startServeWithReceiver(t, "--receive.web.config.file="+config)
 
 	require.Equal(t, http.StatusUnauthorized, postEvent(t, receiver, "1"))
@@ -68,7 +68,7 @@ func TestStatusPageShowsWrongPasswordsRateLimitsAndTLS(t *testing.T) {
 func TestReceiverServesEverySystemdSocket(t *testing.T) {
 	testutil.Slow(t)
 	natsURL, _ := startBroker(t)
-	cmd := proctest.Self(asProgram+"=1", "receive", "--nats.url="+natsURL, "--web.systemd-socket", "--tokens-file="+writeTempFile(t, "tokens", "t"))
+	cmd := proctest.Self(asProgram+"=1", "receive", "--nats.url="+natsURL, "--web.systemd-socket", "--tokens-file="+testutil.TempFile(t, "tokens", "t"))
 	// LISTEN_PID must be the receiver's own process ID, which only the new process knows.
 	shell := exec.CommandContext(t.Context(), "sh", append([]string{"-c", `LISTEN_PID=$$ LISTEN_FDS=2 exec "$@"`, "sh"}, cmd.Args...)...)
 	shell.Env = cmd.Env

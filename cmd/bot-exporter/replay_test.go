@@ -14,6 +14,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
@@ -41,9 +42,8 @@ func TestSampleOutputMatchesGoldenFiles(t *testing.T) {
 	golden.File(t, "testdata/sample.explain.txt", explanation)
 	require.Equal(t, "367 events, 21 rejected, 1 hint\n", end)
 
-	text, err := os.ReadFile(sample)
-	require.NoError(t, err)
-	code, same, _ := runCommand(t, string(text), "replay", "-")
+	text := testutil.ReadText(t, sample)
+	code, same, _ := runCommand(t, text, "replay", "-")
 	require.Equal(t, 0, code)
 	require.Equal(t, out, same)
 }
@@ -77,7 +77,7 @@ func TestReplayAppliesSettings(t *testing.T) {
 	_, zone, _ := runCommand(t, "", "replay", sample, "--time.zone=Asia/Tokyo")
 	require.NotEqual(t, metricValue(plain, "bot_traffic_messages_total", `hour="12"`), metricValue(zone, "bot_traffic_messages_total", `hour="12"`))
 	require.Equal(t, metricValue(plain, "bot_traffic_messages_total"), metricValue(zone, "bot_traffic_messages_total"))
-	_, tested, _ := runCommand(t, "", "replay", sample, "--config.file="+writeTempFile(t, "c.yml", "events: {include_test: true}"))
+	_, tested, _ := runCommand(t, "", "replay", sample, "--config.file="+testutil.TempFile(t, "c.yml", "events: {include_test: true}"))
 	require.Greater(t, metricValue(tested, "bot_events_total"), metricValue(plain, "bot_events_total"))
 	require.Zero(t, metricValue(tested, "bot_events_ignored_total"))
 }
@@ -92,7 +92,7 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	for i := range 4 {
 		fmt.Fprintf(&lines, `{"specversion":"1.0","id":"%d","source":"/b","type":"bot.message.user","time":"2026-12-01T09:00:%02dZ","data":{"bot":"shop","channel":"telegram","chat":"c","user":"u"}}`+"\n", i, 12*i)
 	}
-	events, dir := writeTempFile(t, "events.ndjson", lines.String()), t.TempDir()
+	events, dir := testutil.TempFile(t, "events.ndjson", lines.String()), t.TempDir()
 
 	// Build the storage path of an upgraded exporter from two old checkpoints. The commands read
 	// the settings from the checkpoint that is restored last.
@@ -107,7 +107,7 @@ func TestOfflineCommandsCanUseLegacyMessengerSettings(t *testing.T) {
 	}
 
 	started := func(config string, args ...string) (chats, warning string) {
-		args = append([]string{"--config.file=" + writeTempFile(t, "c.yml", config)}, args...)
+		args = append([]string{"--config.file=" + testutil.TempFile(t, "c.yml", config)}, args...)
 		_, out, printed := runCommand(t, "", append([]string{"replay", events}, args...)...)
 		_, csv, warned := runCommand(t, "", append([]string{"report", "--from=2026-12-01", "--to=2026-12-01", "--format=csv", "--events=" + events}, args...)...)
 		chats = regexp.MustCompile(`(?m)^bot_chats_started_total\{.*initiator="user"\} (\d+)$`).FindStringSubmatch(out)[1]

@@ -13,6 +13,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -54,7 +55,7 @@ func TestReportHasTheSameBreakdownsFromPrometheusAsFromEvents(t *testing.T) {
 			lines = append(e.AppendJSON(lines, ""), '\n')
 		}
 	}
-	events := writeTempFile(t, "events.ndjson", string(lines))
+	events := testutil.TempFile(t, "events.ndjson", string(lines))
 	server := backfilledPrometheus(t, events, "")
 
 	want := breakdownValues(t, "--from=2026-03-11", "--to=2026-03-11", "--events="+events)

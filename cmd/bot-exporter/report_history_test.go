@@ -146,7 +146,7 @@ func TestHistoryEqualsTheEventsAfterKillsARestoreAndNewSettings(t *testing.T) {
 			require.NoError(t, os.RemoveAll(dir))
 			code, _, text := runProgram(t, "", "checkpoint", "restore", backup, "--storage.path="+dir)
 			require.Zero(t, code, text)
-			flags = append(flags, "--config.file="+writeTempFile(t, "config.yml", "users: {windows: [2d]}\nchats: {idle_timeout: 5m}\n"))
+			flags = append(flags, "--config.file="+testutil.TempFile(t, "config.yml", "users: {windows: [2d]}\nchats: {idle_timeout: 5m}\n"))
 		default:
 			d.Kill()
 		}

@@ -33,7 +33,7 @@ func TestReportPageEqualsTheCommand(t *testing.T) {
 		`"data":{"bot":"trial","channel":"web","chat":"c","user":"u","env":"test"}}`))
 	require.NoError(t, err)
 	settings := []string{"--nats.url=" + broker, "--time.zone=Asia/Tokyo",
-		"--config.file=" + writeTempFile(t, "config.yml", "events: {include_test: true}\nusers: {windows: [2d, 9d]}\n")}
+		"--config.file=" + testutil.TempFile(t, "config.yml", "events: {include_test: true}\nusers: {windows: [2d, 9d]}\n")}
 	d := startServe(t, append(settings, "--storage.path="+t.TempDir(), "--web.enable-lifecycle")...)
 	from, to := time.Now().AddDate(0, 0, -1).Format(time.DateOnly), d.untilNow()
 	events.publish(1000) // These events are after the period.
@@ -155,7 +155,7 @@ func TestReportPageCanBeDisabledOrProtected(t *testing.T) {
 	require.Contains(t, page, "disabled by --no-web.report")
 
 	const hash = "$2y$10$X0h1gDsPszWURQaxFh.zoubFi6DXncSjhoQNJgRrnGs7EsimhC7zG"
-	web := writeTempFile(t, "web.yml", fmt.Sprintf("basic_auth_users: {me: %q}\n", hash))
+	web := testutil.TempFile(t, "web.yml", fmt.Sprintf("basic_auth_users: {me: %q}\n", hash))
 	status, _ = startServe(t, "--nats.url="+broker, "--storage.path="+t.TempDir(), "--web.config.file="+web).Get("/report")
 	require.Equal(t, http.StatusUnauthorized, status)
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -42,7 +43,7 @@ func prometheusWith(t *testing.T, page string) (flag string) {
 	t.Helper()
 	data := t.TempDir()
 	proctest.Run(t, exec.Command(proctest.Tool(t, "PROMTOOL"), "tsdb", "create-blocks-from", "openmetrics", "--quiet",
-		"--max-block-duration=5000h", writeTempFile(t, "page.om", page+"# EOF\n"), data))
+		"--max-block-duration=5000h", testutil.TempFile(t, "page.om", page+"# EOF\n"), data))
 	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
 	p.Ready()
 	return "--prometheus.url=" + p.URL()

@@ -16,6 +16,7 @@ import (
 	"github.com/prometheus/common/model"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -33,7 +34,7 @@ func writeDailyEvents(t *testing.T, first, last string) string {
 				day.Format(time.DateOnly), n)
 		}
 	}
-	return writeTempFile(t, "events.ndjson", lines.String())
+	return testutil.TempFile(t, "events.ndjson", lines.String())
 }
 
 // backfilledPrometheus starts a Prometheus with backfilled data. Each element of ranges holds the
@@ -213,7 +214,7 @@ func TestReportListsFiredAlerts(t *testing.T) {
 	series(`ALERTS{alertname="BotModelErrorsHigh",alertstate="firing",bot="shop",channel="app"}`, 12*time.Hour, 13*time.Hour)
 	series(`ALERTS{alertname="BotModelErrorsHigh",alertstate="pending",bot="bank"}`, 12*time.Hour, 13*time.Hour)
 	series(`ALERTS{alertname="DiskFull",alertstate="firing"}`, 12*time.Hour, 13*time.Hour)
-	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", "--quiet", writeTempFile(t, "page.om", page.String()+"# EOF\n"), data).CombinedOutput()
+	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", "--quiet", testutil.TempFile(t, "page.om", page.String()+"# EOF\n"), data).CombinedOutput()
 	require.NoError(t, err, string(out))
 	p := startPrometheus(t, data, "{}", "--storage.tsdb.retention.time=100y")
 	p.Ready()

@@ -430,7 +430,7 @@ func TestReportMatchesTheReferenceModel(t *testing.T) {
 	testutil.Slow(t)
 	code, ndjson, text := runCommand(t, "", "simulate", "--output=-", "--events=6000", "--chats-per-hour=5", "--start=2026-03-02T00:00:00Z")
 	require.Zero(t, code, text)
-	output := writeTempFile(t, "events.ndjson", ndjson)
+	output := testutil.TempFile(t, "events.ndjson", ndjson)
 	messages := reference.Messages([]byte(ndjson))
 	begin := messages[0].Stored.Truncate(24 * time.Hour)
 	decoder := event.NewDecoder(event.Config{})

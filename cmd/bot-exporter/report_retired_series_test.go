@@ -9,6 +9,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -45,7 +46,7 @@ func TestReportFromPrometheusCountsRetiredSeries(t *testing.T) {
 			}
 		}
 	}
-	file := writeTempFile(t, "topics.om", page.String()+"# EOF\n")
+	file := testutil.TempFile(t, "topics.om", page.String()+"# EOF\n")
 	out, err := exec.Command(promtool, "tsdb", "create-blocks-from", "openmetrics", "--quiet", "--max-block-duration=200h", file, data).
 		CombinedOutput()
 	require.NoError(t, err, string(out))

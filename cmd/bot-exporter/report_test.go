@@ -39,7 +39,7 @@ func TestReportFromPrometheusApproximatesReportFromEvents(t *testing.T) {
 		lines.Write(simulate.AppendLine(nil, at, e, ""))
 		lines.WriteByte('\n')
 	}
-	events := writeTempFile(t, "events.ndjson", lines.String())
+	events := testutil.TempFile(t, "events.ndjson", lines.String())
 	data := t.TempDir()
 	code, _, text := runCommand(t, "", "backfill", "--events="+events, "--to=blocks", "--output="+data, "--label=job=bots", "--time.zone=Europe/Rome")
 	require.Equal(t, 0, code, text)
@@ -92,7 +92,7 @@ func writeLastDay(t *testing.T) string {
 	for at, e := sim.Next(); at.Before(now); at, e = sim.Next() {
 		lines = append(simulate.AppendLine(lines, at, e, ""), '\n')
 	}
-	return writeTempFile(t, "events.ndjson", string(lines))
+	return testutil.TempFile(t, "events.ndjson", string(lines))
 }
 
 func TestReportSuggestsAPeriodThatPrometheusHas(t *testing.T) {
@@ -213,7 +213,7 @@ func TestReportQueriesFollowThePrometheusFlags(t *testing.T) {
 	}))
 	defer server.Close()
 	printed := transcript(t, `report --from=2026-03-02 --to=2026-03-02 --format=csv --prometheus.selector=job="b",env!="x" --prometheus.url=`+server.URL+
-		" --prometheus.config.file="+writeTempFile(t, "http.yml", "basic_auth: {username: u}"))
+		" --prometheus.config.file="+testutil.TempFile(t, "http.yml", "basic_auth: {username: u}"))
 	require.Contains(t, printed, "\nMessages,Messages,count,1772323200,1772323200\n")
 	require.Greater(t, sums.Load(), int64(50))
 }
@@ -294,7 +294,7 @@ func TestCommandsReportThatNATSIsUnreachable(t *testing.T) {
 func TestReportExplainsCutPeriodsOnStandardError(t *testing.T) {
 	const note = "bot-exporter: Both periods were shortened, because there are no events after 2 March 2026, 18:00. The report compares "
 	const event = `{"specversion":"1.0","id":"%s","source":"/b","type":"bot.message.user","time":"%[1]s","data":{"bot":"b","channel":"web","chat":"c","user":"u"}}` + "\n"
-	events := writeTempFile(t, "events", fmt.Sprintf(event, "2026-02-27T00:00:00Z")+fmt.Sprintf(event, "2026-02-28T00:00:00Z")+
+	events := testutil.TempFile(t, "events", fmt.Sprintf(event, "2026-02-27T00:00:00Z")+fmt.Sprintf(event, "2026-02-28T00:00:00Z")+
 		fmt.Sprintf(event, "2026-03-01T00:00:00Z")+fmt.Sprintf(event, "2026-03-01T20:00:00Z")+fmt.Sprintf(event, "2026-03-02T18:00:00Z"))
 	for _, c := range []struct {
 		name, format, day string

@@ -39,7 +39,7 @@ func TestChangedSettingsKeepTotalsAndAreRecorded(t *testing.T) {
 	d.Ready()
 	before := d.kpis()
 	require.Equal(t, 0, d.Stop(syscall.SIGTERM))
-	d = startServe(t, append(flags, "--time.zone=Asia/Tokyo", "--config.file="+writeTempFile(t, "c.yml", "limits: {agents: 1}"))...)
+	d = startServe(t, append(flags, "--time.zone=Asia/Tokyo", "--config.file="+testutil.TempFile(t, "c.yml", "limits: {agents: 1}"))...)
 	d.Ready()
 	require.Equal(t, before, d.kpis())
 	change := "time.zone: UTC -> Asia/Tokyo, limits.agents: 500 -> 1"
@@ -202,7 +202,7 @@ func (d *serverProcess) reload() int {
 // need a restart.
 func TestReloadAppliesRuntimeSettings(t *testing.T) {
 	url, nc := startBroker(t)
-	config := writeTempFile(t, "c.yml", "checkpoint: {interval: 1h}\nlog: {level: info}\n")
+	config := testutil.TempFile(t, "c.yml", "checkpoint: {interval: 1h}\nlog: {level: info}\n")
 	write := func(text string) { require.NoError(t, os.WriteFile(config, []byte(text), 0o600)) }
 	dir := t.TempDir()
 	d := startServe(t, "--nats.url="+url, "--storage.path="+dir, "--config.file="+config, "--checkpoint.interval=10ms", "--web.enable-lifecycle", "--log.level=debug")

@@ -62,10 +62,9 @@ func TestSuggestedCommandsCountLikeTheExporter(t *testing.T) {
 	}
 	require.NotContains(t, run("check"), "ignored")
 	run("report", "--format=csv", "--by=bot,channel")
-	report, err := os.ReadFile(filepath.Join(dir, "report.html"))
-	require.NoError(t, err)
+	report := testutil.ReadText(t, filepath.Join(dir, "report.html"))
 	_, current := d.Get("/kpis.csv")
 	rows := regexp.MustCompile(`(?m)^(Chats,Chats|Traffic,Messages by [^,]*),count,shop,web,[1-4]`)
 	require.GreaterOrEqual(t, len(rows.FindAllString(current, -1)), 3, "chats, a weekday and an hour")
-	require.Equal(t, rows.FindAllString(current, -1), rows.FindAllString(string(report), -1))
+	require.Equal(t, rows.FindAllString(current, -1), rows.FindAllString(report, -1))
 }

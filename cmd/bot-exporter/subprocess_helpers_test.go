@@ -4,7 +4,6 @@ import (
 	"bufio"
 	"context"
 	"os"
-	"path/filepath"
 	"strconv"
 	"strings"
 	"testing"
@@ -131,14 +130,6 @@ func (p *producer) publish(n int) {
 	ctx, cancel := context.WithTimeout(p.t.Context(), proctest.Timeout)
 	defer cancel()
 	require.NoError(p.t, p.publisher.Flush(ctx))
-}
-
-// writeTempFile writes text to a file in a new temporary directory and returns its path.
-func writeTempFile(t *testing.T, name, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	return path
 }
 
 func lines(text string) (list []string) {

@@ -7,6 +7,8 @@ import (
 	"time"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // writeAnsweredQuestions writes three days of questions and answers without IDs. The column "next" marks every tenth row.
@@ -18,7 +20,7 @@ func writeAnsweredQuestions(t *testing.T) string {
 	for i := range 720 {
 		fmt.Fprintf(&log, "%s,Hi,Hello,%t\n", start.Add(time.Duration(i)*6*time.Minute).Format(time.DateTime), i%10 == 0)
 	}
-	return writeTempFile(t, "shop.csv", log.String())
+	return testutil.TempFile(t, "shop.csv", log.String())
 }
 
 func TestCommandsDoNotReportWhatTheLayoutDictates(t *testing.T) {

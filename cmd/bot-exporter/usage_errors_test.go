@@ -11,6 +11,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -21,8 +22,8 @@ func TestEveryUsageError(t *testing.T) {
 	require.NoError(t, err)
 	defer taken.Close()
 	address := taken.Addr().String()
-	tokens, users := writeTempFile(t, "tokens", "t"), writeTempFile(t, "web.yml", "basic_auth_users: {u: h}")
-	mark, other := writeTempFile(t, "mark", "{"), writeTempFile(t, "other", `{"target": "there"}`)
+	tokens, users := testutil.TempFile(t, "tokens", "t"), testutil.TempFile(t, "web.yml", "basic_auth_users: {u: h}")
+	mark, other := testutil.TempFile(t, "mark", "{"), testutil.TempFile(t, "other", `{"target": "there"}`)
 	const remote = "backfill --to=remote-write --output=http://127.0.0.1:1/ --resume-file="
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel() // With a canceled context, a command that wrongly accepts its flags stops instead of hanging.
@@ -197,9 +198,8 @@ func TestReleasedFlagsKeepTheirDefaults(t *testing.T) {
 			}
 		}
 	}
-	released, err := os.ReadFile("testdata/flags.txt")
-	require.NoError(t, err)
-	for line := range strings.Lines(string(released)) {
+	released := testutil.ReadText(t, "testdata/flags.txt")
+	for line := range strings.Lines(released) {
 		if !slices.Contains(lines, strings.TrimSuffix(line, "\n")) {
 			t.Fatalf("a released flag was removed or its default changed: %s", line)
 		}

@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // exporterWithUsers publishes messages from ann, bob and cat, lets an exporter count them, and
@@ -59,7 +60,7 @@ func withoutUserGauges(page string) string {
 }
 
 func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
-	key := "--users.key-file=" + writeTempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
+	key := "--users.key-file=" + testutil.TempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
 	url, _, dir := exporterWithUsers(t, key)
 	storage := "--storage.path=" + dir
 	d := startServe(t, "--nats.url="+url, storage, key)
@@ -81,7 +82,7 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 		"another channel": {"ann\n", `unknown channel "voice": the counted events contain only these names: web`, []string{storage, key, "--bot=shop", "--channel=voice"}},
 		"CSV input":       {"id;name\n\n\"ann\";Ann\n'ann'\n'cat'\n", "(input lines 1, 3-5); check --bot and --channel, and write one ID per line without quotes", []string{storage, key, "--bot=shop"}},
 		"no id":           {"\n\n", "no user IDs found", []string{storage, key, "--bot=shop"}},
-		"another key":     {"ann\n", "the pseudonymization key has ID", []string{storage, "--bot=shop", "--users.key-file=" + writeTempFile(t, "k", "ffffffffffffffffffffffffffffff00")}},
+		"another key":     {"ann\n", "the pseudonymization key has ID", []string{storage, "--bot=shop", "--users.key-file=" + testutil.TempFile(t, "k", "ffffffffffffffffffffffffffffff00")}},
 		"no key":          {"ann\n", "cannot read pseudonymization key", []string{storage, "--bot=shop"}},
 		"no storage":      {"ann\n", "no such file", []string{"--storage.path=" + filepath.Join(dir, "nothing"), key, "--bot=shop"}},
 	} {
@@ -105,7 +106,7 @@ func TestUsersEraseRemovesUsersAndKeepsTotals(t *testing.T) {
 	require.Contains(t, text, "user not found in the checkpoints (input line 4);")
 	require.Equal(t, "erased 3 user records (one per channel, device and browser), 2 person records (last device and browser) and 3 message counts for today; removed the user from 3 open chats\n", out)
 	require.Len(t, checkpointFiles(t, dir), 1)
-	code, _, text = runCommand(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file="+writeTempFile(t, "ids", "ann"))
+	code, _, text = runCommand(t, "", "users", "erase", storage, key, "--bot=shop", "--user-file="+testutil.TempFile(t, "ids", "ann"))
 	require.Equal(t, 1, code)
 	require.Contains(t, text, "user not found in the checkpoints (input line 1);")
 	code, _, text = runCommand(t, "", "checkpoint", "verify", dir)
@@ -182,7 +183,7 @@ func TestUsersRekeyResetsDistinctUsersAndKeepsTotals(t *testing.T) {
 	require.NoError(t, err)
 
 	started := metricValue(before, "bot_chats_started_total")
-	for i, flags := range [][]string{nil, {"--users.key-file=" + writeTempFile(t, "k", "0123456789abcdef0123456789abcdef")}} {
+	for i, flags := range [][]string{nil, {"--users.key-file=" + testutil.TempFile(t, "k", "0123456789abcdef0123456789abcdef")}} {
 		code, out, text := runCommand(t, "", append([]string{"users", "rekey", storage}, flags...)...)
 		require.Equal(t, 0, code, text)
 		require.Contains(t, out, "discarded the old pseudonyms")

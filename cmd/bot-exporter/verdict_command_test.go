@@ -48,7 +48,7 @@ func TestVerdictExitCodesAndAdvice(t *testing.T) {
 		add(release, "/v1", "custom", `"event":"release"`)
 		day(release, chats, now)
 		add(release.Add(20*time.Hour), "/v1", "custom", `"event":"end"`)
-		return writeTempFile(t, "events.ndjson", text.String())
+		return testutil.TempFile(t, "events.ndjson", text.String())
 	}
 	worse := stream(1500, func(i int) (string, string, int) {
 		if i%2 == 0 {

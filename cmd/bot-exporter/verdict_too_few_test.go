@@ -32,7 +32,7 @@ func fewCanaryChats() (events []string) {
 }
 
 func TestTooFewFlagChoosesTheExitCode(t *testing.T) {
-	file := writeTempFile(t, "events.ndjson", strings.Join(fewCanaryChats(), "\n"))
+	file := testutil.TempFile(t, "events.ndjson", strings.Join(fewCanaryChats(), "\n"))
 	for args, want := range map[string]string{
 		"--new=/v2":                                  `too few chats(?s:.*)exit code 4\n$`,
 		"--new=/v2 --too-few=fail":                   `too few chats(?s:.*)exit code 4\n$`,

@@ -34,7 +34,7 @@ func TestWhyFindsAFailingTool(t *testing.T) {
 			events[i] = strings.Replace(line, `"resolved":true`, `"resolved":false`, 1)
 		}
 	}
-	path := writeTempFile(t, "events.ndjson", strings.Join(events, "\n"))
+	path := testutil.TempFile(t, "events.ndjson", strings.Join(events, "\n"))
 	for args, wantText := range map[string]string{
 		"botchatsabandoned": `^Since 2026-03-02 \d\d:\d\d UTC, \d\d% of \d+ chats were abandoned, compared with \d+% before\.\n\n` +
 			`Likely cause: tool "orders": time out\n  \d+% of \d+ matching chats were abandoned\. There were no matching chats before\.\n  Example chats: c-\w+ and c-\w+\n`,
@@ -128,7 +128,7 @@ func TestWhyDistinguishesTypesOfCauses(t *testing.T) {
 		},
 	} {
 		t.Run(strings.Split(wantText, `\n`)[0], func(t *testing.T) {
-			path := writeTempFile(t, "events.ndjson", stream(later))
+			path := testutil.TempFile(t, "events.ndjson", stream(later))
 			code, out, end := runCommand(t, "", "why", "Fallback rate", "--channel=web", "--from=2026-12-24T00:00:00Z", "--events="+path)
 			require.Zero(t, code, end)
 			require.Regexp(t, wantText, out)

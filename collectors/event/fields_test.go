@@ -2,7 +2,6 @@ package event
 
 import (
 	"fmt"
-	"os"
 	"reflect"
 	"slices"
 	"strings"
@@ -12,6 +11,7 @@ import (
 	"github.com/go-json-experiment/json/jsontext"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -20,11 +20,10 @@ import (
 // encoding each decoded event reproduces the JSON.
 func TestFieldsOfEachKindMatchGoldenFile(t *testing.T) {
 	const file = "testdata/kinds.txt"
-	content, err := os.ReadFile(file)
-	require.NoError(t, err)
+	content := testutil.ReadText(t, file)
 	var have strings.Builder
 	kinds := map[Kind]bool{}
-	for block := range strings.SplitSeq(strings.TrimSpace(string(content)), "\n\n") {
+	for block := range strings.SplitSeq(strings.TrimSpace(content), "\n\n") {
 		line, _, _ := strings.Cut(block, "\n")
 		var e Event
 		require.NoError(t, NewDecoder(Config{}).Decode(nil, []byte(line), &e), line)

@@ -2,7 +2,6 @@ package rules
 
 import (
 	"cmp"
-	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -15,6 +14,8 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 	"go.yaml.in/yaml/v3"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 const deploy = "../../deploy"
@@ -80,9 +81,8 @@ func TestSourceContainsNoMetricNameLiterals(t *testing.T) {
 		if strings.HasSuffix(path, "_test.go") {
 			continue
 		}
-		b, err := os.ReadFile(path)
-		require.NoError(t, err)
-		require.Empty(t, spelled.FindAllString(string(b), -1), path)
+		text := testutil.ReadText(t, path)
+		require.Empty(t, spelled.FindAllString(text, -1), path)
 	}
 }
 
@@ -119,15 +119,14 @@ func TestEveryAlertIsComplete(t *testing.T) {
 
 // Users may rely on the names of recorded series, so released names must not disappear.
 func TestReleasedRecordingRulesAreKept(t *testing.T) {
-	b, err := os.ReadFile("testdata/recorded.txt")
-	require.NoError(t, err)
+	text := testutil.ReadText(t, "testdata/recorded.txt")
 	records, _, err := Rules(Defaults())
 	require.NoError(t, err)
 	var got []string
 	for _, r := range records {
 		got = append(got, r.Name)
 	}
-	require.Subset(t, got, strings.Split(strings.TrimSpace(string(b)), "\n"))
+	require.Subset(t, got, strings.Split(strings.TrimSpace(text), "\n"))
 }
 
 // Users can only read a rule if it is short.

@@ -4,11 +4,9 @@ import (
 	"fmt"
 	"os"
 	"os/exec"
-	"path/filepath"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -59,7 +57,6 @@ func (c *cluster) namespace(t *testing.T) string {
 // filename writes objects to a file and returns the --filename flag for kubectl.
 func filename(t *testing.T, objects string) string {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "objects.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(objects), 0o600))
+	file := testutil.TempFile(t, "objects.yaml", objects)
 	return "--filename=" + file
 }

@@ -17,6 +17,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/bot-exporter/bot-exporter/dashboards/rules"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -152,8 +153,7 @@ func TestChartFilesMatchGeneratedFiles(t *testing.T) {
 // helm returns a command that renders a chart with the given values.
 func helm(t *testing.T, chart, values string) *exec.Cmd {
 	t.Helper()
-	file := filepath.Join(t.TempDir(), "values.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(values), 0o600))
+	file := testutil.TempFile(t, "values.yaml", values)
 	valuesFlag := `--values="` + file + `"` // Helm splits an unquoted path at commas, which the name of a test may contain.
 	return exec.CommandContext(t.Context(), proctest.Tool(t, "HELM"), "template", "release", chart, "--kube-version=1.37.0", "--namespace=bots", valuesFlag)
 }
@@ -176,8 +176,7 @@ func conform(t *testing.T, text string) {
 	t.Helper()
 	schemas, err := filepath.Abs(filepath.Join(root, ".tools/kubeconform/schemas"))
 	require.NoError(t, err)
-	file := filepath.Join(t.TempDir(), "manifests.yaml")
-	require.NoError(t, os.WriteFile(file, []byte(text), 0o600))
+	file := testutil.TempFile(t, "manifests.yaml", text)
 	succeeds(t, ".", proctest.Tool(t, "KUBECONFORM"), "-strict", "-schema-location="+schemas+"/{{.ResourceKind}}{{.KindSuffix}}.json", file)
 }
 

@@ -4,7 +4,6 @@ import (
 	"encoding/json"
 	"fmt"
 	"net/http"
-	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
@@ -17,6 +16,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/mistakes/tracesummary"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -58,8 +58,7 @@ func TestReceiverCountsChatsOncePermitted(t *testing.T) {
 	}
 	stored := func() uint64 { events, _ := count(); return events }
 
-	secret := filepath.Join(t.TempDir(), "password")
-	require.NoError(t, os.WriteFile(secret, []byte(password), 0o600))
+	secret := testutil.TempFile(t, "password", password)
 	r := proctest.Listening(proctest.Start(t, exec.Command(proctest.Program(t), "receive", "--nats.url="+broker.ClientURL(), "--nats.user=bot",
 		"--nats.password-file="+secret, "--nats.inbox-prefix=_INBOX_bot", "--web.listen-address="+proctest.Loopback()+":0")))
 	send := func(path, body string) (int, string) {

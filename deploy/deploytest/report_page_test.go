@@ -5,9 +5,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"os"
 	"os/exec"
-	"path/filepath"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -34,8 +32,7 @@ func TestReportPageNeedsNoFurtherNATSPermissions(t *testing.T) {
 	defer admin.Close()
 	_, err = jetstream.EnsureStream(t.Context(), admin, jetstream.StreamSettings{Name: "BOT_EVENTS", Subjects: []string{"bot.events.>"}})
 	require.NoError(t, err)
-	file := filepath.Join(t.TempDir(), "password")
-	require.NoError(t, os.WriteFile(file, []byte(password), 0o600))
+	file := testutil.TempFile(t, "password", password)
 	login := func(user string) []string {
 		return []string{"--nats.user=" + user, "--nats.password-file=" + file, "--nats.inbox-prefix=_INBOX_" + user}
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"syscall"
 	"testing"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/natstest"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 // BenchmarkSpeed measures the throughput in ../docs/reference/capacity.md. An exporter without a checkpoint reads
@@ -24,15 +24,15 @@ import (
 func BenchmarkSpeed(b *testing.B) {
 	const events = 1_000_000
 	url, nc := unsyncedBroker(b)
-	used := ownCPU()
+	used := watchdog.CPUTime()
 	require.Zero(b, simulated(b, url, "--rate=1000000000", "--events="+strconv.Itoa(events)).ExitCode())
-	storing := ownCPU() - used
+	storing := watchdog.CPUTime() - used
 	// Wait for the server's deduplication window to expire. Until then, the server needs 1.3 to 1.8
 	// times as much CPU and slows the exporter down.
 	time.Sleep(5 * time.Second)
 
 	b.ResetTimer()
-	used = ownCPU()
+	used = watchdog.CPUTime()
 	exporters := 0.0
 	for b.Loop() {
 		p := exporterOf(b, url)
@@ -48,7 +48,7 @@ func BenchmarkSpeed(b *testing.B) {
 	b.ReportMetric(all/b.Elapsed().Seconds(), "events/s")
 	b.ReportMetric(storing.Seconds()/events*1e6, "µs-server/stored")
 	b.ReportMetric(exporters/all*1e6, "µs-exporter/event")
-	b.ReportMetric((ownCPU()-used).Seconds()/all*1e6, "µs-server/read")
+	b.ReportMetric((watchdog.CPUTime()-used).Seconds()/all*1e6, "µs-server/read")
 
 	js, err := nc.JetStream()
 	require.NoError(b, err)
@@ -122,14 +122,4 @@ func sample(page, series string) float64 {
 	text, _, _ := strings.Cut(rest, "\n")
 	v, _ := strconv.ParseFloat(text, 64)
 	return v
-}
-
-// ownCPU returns the CPU time of the test process, which is mostly that of its embedded NATS
-// server.
-func ownCPU() time.Duration {
-	var r syscall.Rusage
-	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
-		panic(err)
-	}
-	return time.Duration(r.Utime.Nano() + r.Stime.Nano())
 }

@@ -4,22 +4,18 @@ import (
 	"fmt"
 	"maps"
 	"net/http"
-	"os"
-	"path/filepath"
 	"slices"
 	"strings"
 	"testing"
 
-	"github.com/stretchr/testify/require"
-
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
 // The golden file has the status, headers and body of each response, and the subject, headers and
 // payload of each stored message.
 func TestResponsesAndStoredMessagesMatchGolden(t *testing.T) {
-	tokens := filepath.Join(t.TempDir(), "tokens")
-	require.NoError(t, os.WriteFile(tokens, []byte("t-1\nt-2"), 0o600))
+	tokens := testutil.TempFile(t, "tokens", "t-1\nt-2")
 	r := newReceiver(t, Config{Tokens: tokens, Prices: "internal/prices/testdata/prices.json"})
 	call := func(id, model string, tokens int) string {
 		return fmt.Sprintf(`{"specversion":"1.0","id":%q,"source":"/b","type":"bot.llm.called","time":"2026-12-24T09:00:00Z",`+

@@ -4,8 +4,6 @@ import (
 	"encoding/base64"
 	"fmt"
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -16,8 +14,7 @@ import (
 )
 
 func TestTokenIsAcceptedAsBasicPassword(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "tokens")
-	require.NoError(t, os.WriteFile(path, []byte("to:ken\n"), 0o600))
+	path := testutil.TempFile(t, "tokens", "to:ken\n")
 	r := newReceiver(t, Config{Tokens: path})
 	for login, want := range map[string]int{
 		"pk:to:ken": http.StatusOK, ":to:ken": http.StatusOK,

@@ -2,8 +2,6 @@ package receive
 
 import (
 	"net/http"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
@@ -15,12 +13,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/turns"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestResultsOfTheSpanReaderReachTheMetricsAndTheStatusPage(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "prices.json")
-	require.NoError(t, os.WriteFile(path, []byte(`{"m": {"input_cost_per_token": 0.001}, "dear": {"input_cost_per_token": 1}}`), 0o600))
+	path := testutil.TempFile(t, "prices.json", `{"m": {"input_cost_per_token": 0.001}, "dear": {"input_cost_per_token": 1}}`)
 	r := newReceiver(t, Config{Prices: path, Events: event.Config{MaxSize: 9000}})
 	host := r.Handler.(*Receiver).server.spanHost()
 	require.Equal(t, r.config.Events, host.Events)

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"runtime"
-	"syscall"
 	"testing"
 	"time"
 
@@ -16,6 +15,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/history"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
 
 const benchChatsPerDay = 30_000
@@ -35,13 +35,6 @@ func forEachSize(b *testing.B, run func(*testing.B, *simulate.Simulator)) {
 	for _, bots := range []int{2, 40} {
 		b.Run(fmt.Sprint("bots=", bots), func(b *testing.B) { run(b, benchSimulator(bots)) })
 	}
-}
-
-// cpuTime returns the CPU time that the process has used, which includes the garbage collector.
-func cpuTime(b *testing.B) time.Duration {
-	var usage syscall.Rusage
-	require.NoError(b, syscall.Getrusage(syscall.RUSAGE_SELF, &usage))
-	return time.Duration(usage.Utime.Nano() + usage.Stime.Nano())
 }
 
 // BenchmarkHistoryReport renders all formats, as /report does, from two years of history. Simulating these
@@ -76,14 +69,14 @@ func benchmarkHistoryReport(b *testing.B, sim *simulate.Simulator) {
 		b.Run(c.name, func(b *testing.B) {
 			o := Options{Period: periodOf(b, c.from, c.to, now)}.Charted()
 			runtime.GC()
-			start := cpuTime(b)
+			start := watchdog.CPUTime()
 			for b.Loop() {
 				r := mustMake(b, h, o)
 				require.NoError(b, r.HTML(io.Discard))
 				require.NoError(b, r.CSV(io.Discard))
 				require.NoError(b, r.JSON(io.Discard))
 			}
-			b.ReportMetric((cpuTime(b)-start).Seconds()/float64(b.N), "cpu-s/op")
+			b.ReportMetric((watchdog.CPUTime()-start).Seconds()/float64(b.N), "cpu-s/op")
 			b.ReportMetric(float64(size)/float64(len(h.Files))*365/1e6, "MB/year")
 			b.ReportMetric(float64(series), "series")
 		})
@@ -129,7 +122,7 @@ func reportAddedCPU(b *testing.B, sim *simulate.Simulator, plain, other *collect
 			}
 			for turn := range 2 {
 				which := (turn + hour) % 2
-				set, start := []*collectors.Set{plain, other}[which], cpuTime(b)
+				set, start := []*collectors.Set{plain, other}[which], watchdog.CPUTime()
 				var e event.Event
 				for i, message := range messages {
 					if decoder.Decode(nil, message, &e) == nil {
@@ -137,7 +130,7 @@ func reportAddedCPU(b *testing.B, sim *simulate.Simulator, plain, other *collect
 					}
 				}
 				afterBatch()
-				spent[which] += cpuTime(b) - start
+				spent[which] += watchdog.CPUTime() - start
 			}
 		}
 	}

@@ -3,7 +3,6 @@ package report
 import (
 	"context"
 	"math"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -187,9 +187,8 @@ func TestKPIsAreDescribedUnlessSelfExplanatory(t *testing.T) {
 // Readers look up a KPI by the name that they see in a report, so the reference page must contain
 // the display name of every KPI.
 func TestDefinitionsPageUsesReportNames(t *testing.T) {
-	page, err := os.ReadFile("../../deploy/docs/reference/kpis.md")
-	require.NoError(t, err)
-	text := strings.ToLower(string(page))
+	page := testutil.ReadText(t, "../../deploy/docs/reference/kpis.md")
+	text := strings.ToLower(page)
 	var missing []string
 	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {

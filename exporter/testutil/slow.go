@@ -1,5 +1,5 @@
-// Package testutil decides which tests belong to the fast test run. Its subdirectories hold the helpers that the tests of several
-// packages share. Only tests may import them.
+// Package testutil decides which tests belong to the fast test run, and reads and writes their files. Its subdirectories hold
+// the other helpers that the tests of several packages share. Only tests may import them.
 package testutil
 
 import (

@@ -2,8 +2,6 @@ package analysis
 
 import (
 	"io"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -49,8 +47,7 @@ func storeSimulated(t *testing.T, cfg simulate.Config, changes ...func(time.Time
 			}
 		}
 	}))
-	password := filepath.Join(t.TempDir(), "password")
-	require.NoError(t, os.WriteFile(password, []byte("secret"), 0o600))
+	password := testutil.TempFile(t, "password", "secret")
 	return []string{
 		"--nats.url=" + broker.URL(), "--nats.user=exporter", "--nats.password-file=" + password, "--nats.inbox-prefix=_INBOX_exporter",
 	}

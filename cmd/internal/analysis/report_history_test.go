@@ -1,8 +1,6 @@
 package analysis
 
 import (
-	"os"
-	"path/filepath"
 	"regexp"
 	"strings"
 	"testing"
@@ -20,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // storageAfterUpgrade returns the data directory of an exporter that counted from 1 to 30 June 2026. It began to record its
@@ -94,8 +93,7 @@ func TestHistoryIsReadOnlyIfItMatchesTheStreamAndTheSettings(t *testing.T) {
 	ofEarlierStream := storageAfterUpgrade(t, in.cfg, position)
 	position.Time = extent.Created.UnixNano() + 1
 	ofOtherServer := storageAfterUpgrade(t, in.cfg, position)
-	settings := filepath.Join(t.TempDir(), "settings.yml")
-	require.NoError(t, os.WriteFile(settings, []byte("limits: {bots: 7}"), 0o600))
+	settings := testutil.TempFile(t, "settings.yml", "limits: {bots: 7}")
 	for name, c := range map[string]struct {
 		dir, flag, from, to string
 		want                bool

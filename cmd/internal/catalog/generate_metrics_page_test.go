@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -9,6 +8,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 )
 
@@ -25,9 +25,8 @@ func TestKPIKeyTableIsCurrent(t *testing.T) {
 }
 
 func TestEveryKPIIsDescribedAndDocumented(t *testing.T) {
-	page, err := os.ReadFile(referenceDir + "kpis.md")
-	require.NoError(t, err)
-	definitions, _, _ := strings.Cut(string(page), "<!-- keys:begin -->")
+	page := testutil.ReadText(t, referenceDir+"kpis.md")
+	definitions, _, _ := strings.Cut(page, "<!-- keys:begin -->")
 	for _, m := range collectors.Catalog() {
 		for _, k := range slices.Concat(m.KPIs, m.Headlines) {
 			require.Regexp(t, `^[A-Z].+ .+\.$`, k.Description, "%s needs a description", k.Name)

@@ -15,10 +15,6 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
-// EventFileHelp is the help text for a flag or an argument that takes a file of events.
-const EventFileHelp = "File that contains JSON events. Events can be one per line, pretty-printed, in arrays, or saved with their " +
-	"NATS headers. The file can be compressed with gzip or zstd. Use - for standard input."
-
 // UnreadableError reports that a file is missing or cannot be read, as opposed to having invalid
 // content. It makes the program exit with 2.
 type UnreadableError struct{ Err error }

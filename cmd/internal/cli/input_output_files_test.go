@@ -12,6 +12,7 @@ import (
 
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/textinput"
 )
 
@@ -50,8 +51,7 @@ func TestOutputIsWrittenAtomically(t *testing.T) {
 	require.NoError(t, err)
 	require.Empty(t, left)
 	write := func(w io.Writer) error { _, err := io.WriteString(w, "text"); return err }
-	other := filepath.Join(t.TempDir(), "other")
-	require.NoError(t, os.WriteFile(other, []byte("unrelated content"), 0o600))
+	other := testutil.TempFile(t, "other", "unrelated content")
 	require.NoError(t, os.Symlink(other, name+".tmp"))
 	require.NoError(t, WithOutput(name, nil, func(w io.Writer) error {
 		require.NoFileExists(t, name)
@@ -59,9 +59,8 @@ func TestOutputIsWrittenAtomically(t *testing.T) {
 	}))
 	require.ErrorIs(t, WithOutput(name, nil, func(w io.Writer) error { return errors.Join(write(w), write(w), failed) }), failed)
 	for path, want := range map[string]string{name: "text", name + ".tmp": "unrelated content"} {
-		text, err := os.ReadFile(path)
-		require.NoError(t, err)
-		require.Equal(t, want, string(text), path)
+		text := testutil.ReadText(t, path)
+		require.Equal(t, want, text, path)
 	}
 
 	pipe := filepath.Join(dir, "pipe.gz")

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"net"
 	"net/http"
-	"os"
-	"path/filepath"
 	"regexp"
 	"slices"
 	"strconv"
@@ -185,13 +183,6 @@ func waitUntilReady(t *testing.T, address string) {
 		status, reason = request(t, http.MethodGet, address+"/-/ready", "")
 		return status == http.StatusOK
 	}, func() string { return reason })
-}
-
-func writeFile(t *testing.T, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), "file")
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	return path
 }
 
 const oneDay = 24 * time.Hour

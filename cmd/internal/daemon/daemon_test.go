@@ -24,6 +24,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream/embedded"
 	"github.com/bot-exporter/bot-exporter/exporter/storage"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -146,7 +147,7 @@ func TestOnlyAChosenRetentionOfTheEmbeddedServerIsNotQuestioned(t *testing.T) {
 
 func TestSettingsReachTheRunningComponents(t *testing.T) {
 	const settings = "events: {type_prefix: acme., max_bytes: 2000000}\nusers: {windows: [2d]}\n"
-	file := writeFile(t, settings)
+	file := testutil.TempFile(t, "file", settings)
 	d := parseEmbedded(t, t.TempDir(), "--config.file="+file, "--nats.stream=EVENTS", "--nats.subjects=a.events.>", "--receive",
 		"--receive.listen-address=127.0.0.1:0", "--debug.listen-address=127.0.0.1:0", "--web.enable-lifecycle", "--receive.chats=shop")
 	receiverURL := "http://" + d.receiver.listeners[0].Addr().String() + "/"
@@ -209,7 +210,7 @@ func TestSettingsReachTheRunningComponents(t *testing.T) {
 func TestRestartUsesTheKeyTheConsumerAndAnIntactCheckpoint(t *testing.T) {
 	s := startStream(t, 1)
 	dir := t.TempDir()
-	args := s.flags("--storage.path="+dir, "--users.key-file="+writeFile(t, "000102030405060708090a0b0c0d0e0f"))
+	args := s.flags("--storage.path="+dir, "--users.key-file="+testutil.TempFile(t, "file", "000102030405060708090a0b0c0d0e0f"))
 	_, stop := parseDaemon(t, args...).start(t)
 	consumer := <-s.js.ConsumerNames("EVENTS")
 	stop()

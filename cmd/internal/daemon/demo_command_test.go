@@ -14,11 +14,12 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/simulate"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
 func TestDemoStoresItsHistoryAndPrintsItsAddresses(t *testing.T) {
-	file := writeFile(t, "events: {type_prefix: acme., max_bytes: 200000}")
+	file := testutil.TempFile(t, "file", "events: {type_prefix: acme., max_bytes: 200000}")
 	tmp := t.TempDir()
 	t.Setenv("TMPDIR", tmp)
 	taken := listenLocally(t).Addr().String()
@@ -66,7 +67,7 @@ func TestDemoStoresItsHistoryAndPrintsItsAddresses(t *testing.T) {
 
 func TestLiveTrafficOfTheDemoHasTheTypePrefix(t *testing.T) {
 	s := startStream(t, 1)
-	d := parseDaemon(t, "--config.file="+writeFile(t, "events: {type_prefix: acme.}"))
+	d := parseDaemon(t, "--config.file="+testutil.TempFile(t, "file", "events: {type_prefix: acme.}"))
 	_, err := jetstream.EnsureStream(t.Context(), s.nc, jetstream.StreamSettings{Name: d.source.Stream, Subjects: d.source.Subjects})
 	require.NoError(t, err)
 	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Now().Add(-time.Hour), ChatsPerHour: 20, Flat: true})

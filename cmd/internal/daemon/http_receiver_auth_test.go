@@ -1,13 +1,13 @@
 package daemon
 
 import (
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	toolkit "github.com/prometheus/exporter-toolkit/web"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // Only credentials that every request must present count as authentication.
@@ -20,8 +20,7 @@ func TestRequiresAuthOnlyForMandatoryCredentials(t *testing.T) {
 	} {
 		t.Run(config, func(t *testing.T) {
 			for _, tokens := range []string{"", "tokens"} {
-				path := filepath.Join(t.TempDir(), "web.yml")
-				require.NoError(t, os.WriteFile(path, []byte(config), 0o600))
+				path := testutil.TempFile(t, "web.yml", config)
 				r := receiver{tokens: &tokens, web: &toolkit.FlagConfig{WebConfigFile: &path}}
 				login, err := r.requiresAuth()
 				require.Equal(t, tokens != "" && strings.Contains(config, "{u: h}"), err != nil, "%s, %s", config, tokens)

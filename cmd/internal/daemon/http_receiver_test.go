@@ -17,6 +17,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
 	"github.com/bot-exporter/bot-exporter/exporter/receive/traces/span"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // postTurn sends a span with one turn of the bot shop.
@@ -33,7 +34,7 @@ func postTurn(t *testing.T, receiverURL string) {
 
 func TestFlagsAndSettingsReachTheReceiver(t *testing.T) {
 	d := parseDaemon(t, "--nats.stream=S", "--nats.jetstream-domain=hub",
-		"--config.file="+writeFile(t, "time: {max_past: 3h, max_future: 2m}\nevents: {type_prefix: acme.}"))
+		"--config.file="+testutil.TempFile(t, "file", "time: {max_past: 3h, max_future: 2m}\nevents: {type_prefix: acme.}"))
 	r, _ := parseReceiverFlags(t, "", "--receive.tokens-file=tokens --receive.prices.file=prices --receive.otlp.max-bytes=2KB "+
 		"--receive.chats=a,b --receive.chats.human-tool=c,d --receive.chats.conversation-attribute=e,f "+
 		"--receive.chats.user-attribute=g,h --receive.version-attribute=i,j --receive.segment-attribute=k,l")
@@ -62,7 +63,7 @@ func TestReceiveCommandStoresEventsAndSpans(t *testing.T) {
 	t.Setenv("BOT_EXPORTER_DEBUG_LISTEN_ADDRESS", taken)
 	t.Setenv("GOGC", "100") // Otherwise, the command would change the GC setting of the test process.
 	logged, _ := startCommand(t, parseCommand(t, ReceiveCommand, s.flags("--receive.listen-address=127.0.0.1:0", "--receive.chats=shop",
-		"--config.file="+writeFile(t, "events: {type_prefix: acme.}"))...))
+		"--config.file="+testutil.TempFile(t, "file", "events: {type_prefix: acme.}"))...))
 	address := "http://" + logged.find(t, `"Listening on" address=(\S+)`) + "/"
 	status, text := request(t, http.MethodPost, address, string(userMessage(1, time.Now(), "acme.")))
 	require.Equal(t, http.StatusAccepted, status, text)
@@ -95,7 +96,7 @@ func TestSystemdAndVsockSocketsAreOpenedLater(t *testing.T) {
 }
 
 func TestWarningsOfTheReceiverReachTheStatusPage(t *testing.T) {
-	d := parseEmbedded(t, t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0", "--receive.tokens-file="+writeFile(t, "t"))
+	d := parseEmbedded(t, t.TempDir(), "--receive", "--receive.listen-address=127.0.0.1:0", "--receive.tokens-file="+testutil.TempFile(t, "file", "t"))
 	d.start(t)
 	status, _ := request(t, http.MethodPost, d.webOptions.Receiver.String(), "{}")
 	require.Equal(t, http.StatusUnauthorized, status)

@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/engine"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
@@ -53,7 +54,7 @@ func messagesIn(csv string) string {
 
 func TestReportsUseTheSettingsAndSuggestWhyOnlyForStoredEvents(t *testing.T) {
 	s := startStream(t, 5, 3)
-	file := writeFile(t, "users: {windows: [2d]}")
+	file := testutil.TempFile(t, "file", "users: {windows: [2d]}")
 	d := parseDaemon(t, s.flags("--storage.path="+t.TempDir(), "--time.zone=Asia/Tokyo", "--config.file="+file)...)
 	d.webOptions.ConnectionFlags = []string{"--nats.stream=EVENTS"}
 	eng, store := d.newEngine(t)
@@ -122,7 +123,7 @@ func TestReportsWarnAboutAPartitionAndAStoppedEngine(t *testing.T) {
 	assert.Equal(t, []string{"The exporter is not reading the stream at the moment, so the newest events may be missing. " +
 		"Its status page shows the reason."}, source.Warnings)
 	assert.Equal(t, eng.ConfiguredSettings().KPIs.Session, source.Settings)
-	_, err = (&historyReports{engine: eng, dir: writeFile(t, "")}).source()
+	_, err = (&historyReports{engine: eng, dir: testutil.TempFile(t, "file", "")}).source()
 	require.ErrorIs(t, err, syscall.ENOTDIR)
 
 	reader := parseDaemon(t, startStream(t, 2, 1).flags()...).newStreamReader(eng)

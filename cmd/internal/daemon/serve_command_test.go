@@ -18,6 +18,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 	"github.com/bot-exporter/bot-exporter/exporter/web"
 )
@@ -34,7 +35,7 @@ func TestDefaultsOfServe(t *testing.T) {
 }
 
 func TestFlagsOfServeReachTheDaemon(t *testing.T) {
-	file := writeFile(t, "events: {type_prefix: acme.}\nlog: {level: debug}")
+	file := testutil.TempFile(t, "file", "events: {type_prefix: acme.}\nlog: {level: debug}")
 	d := parseDaemon(t, "--config.file="+file, "--time.zone=Asia/Tokyo", "--storage.path=dir", "--users.key-file=key", "--nats.url=a,b",
 		"--nats.tick=1s", "--web.enable-lifecycle", "--web.reload-host=ops.example", "--web.grafana-url=http://grafana.example",
 		"--no-web.report", "--debug.listen-address=127.0.0.1:3", "--web.listen-address=:1,vsock://:2", "--nats.create-max-age=3d")
@@ -159,7 +160,7 @@ func TestServeFailsIfAComponentCannotStart(t *testing.T) {
 		{"nats.embedded.address", taken, "in use"},
 		{"users.key-file", "missing", "^cannot read pseudonymization key"},
 		{"receive.prices.file", "missing", "^event receiver failed: .*read price list: open missing"},
-		{"storage.path", writeFile(t, ""), "not a directory"},
+		{"storage.path", testutil.TempFile(t, "file", ""), "not a directory"},
 	} {
 		t.Run(c.flag, func(t *testing.T) {
 			t.Chdir(t.TempDir())

@@ -5,7 +5,6 @@ import (
 	"io"
 	"log/slog"
 	"net"
-	"os"
 	"regexp"
 	"strconv"
 	"strings"
@@ -20,6 +19,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/jetstream"
 	"github.com/bot-exporter/bot-exporter/exporter/receive"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -47,9 +47,8 @@ func TestTimeoutsAreWithinReasonableBounds(t *testing.T) {
 func TestShutdownFitsIntoTheGracePeriod(t *testing.T) {
 	gracePeriod := time.Hour
 	for path, setting := range map[string]string{"systemd/bot-exporter.service": `TimeoutStopSec=(\d+)s`, "compose.yaml": `stop_grace_period: (\d+)s`, "kubernetes/base/statefulset.yaml": `terminationGracePeriodSeconds: (\d+)`} {
-		text, err := os.ReadFile("../../../deploy/" + path)
-		require.NoError(t, err)
-		limit, err := strconv.Atoi(regexp.MustCompile(setting).FindStringSubmatch(string(text))[1])
+		text := testutil.ReadText(t, "../../../deploy/"+path)
+		limit, err := strconv.Atoi(regexp.MustCompile(setting).FindStringSubmatch(text)[1])
 		require.NoError(t, err)
 		gracePeriod = min(gracePeriod, time.Duration(limit)*time.Second)
 	}

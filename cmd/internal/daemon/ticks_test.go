@@ -3,8 +3,6 @@ package daemon
 import (
 	"context"
 	"net"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
@@ -51,8 +49,7 @@ func TestDefaultTicksNeedAnEventAndAFollowedStream(t *testing.T) {
 
 func TestLastChatOfAQuietBotGetsItsOutcome(t *testing.T) {
 	testutil.Slow(t)
-	settings := filepath.Join(t.TempDir(), "settings.yml")
-	require.NoError(t, os.WriteFile(settings, []byte("chats: {idle_timeouts: {web: 1s}}"), 0o600))
+	settings := testutil.TempFile(t, "settings.yml", "chats: {idle_timeouts: {web: 1s}}")
 	d := parseDaemon(t, "--nats.embedded", "--nats.embedded.address=127.0.0.1:0", "--storage.path="+t.TempDir(), "--config.file="+settings)
 	d.quietTick /= 100
 	var err error

@@ -12,6 +12,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func writeNew(file *os.File) error {
@@ -25,13 +27,6 @@ func oldFile(t *testing.T, path string, mode fs.FileMode) string {
 	require.NoError(t, os.WriteFile(path, []byte("old"), mode))
 	require.NoError(t, os.Chmod(path, mode))
 	return path
-}
-
-func contentOf(t *testing.T, path string) string {
-	t.Helper()
-	text, err := os.ReadFile(path)
-	require.NoError(t, err)
-	return string(text)
 }
 
 func infoOf(t *testing.T, path string) fs.FileInfo {
@@ -57,10 +52,10 @@ func TestExistingFileKeepsItsModeAndIsPrivateUntilComplete(t *testing.T) {
 			path := oldFile(t, filepath.Join(t.TempDir(), "out"), mode)
 			require.NoError(t, Write(path, func(file *os.File) error {
 				require.Equal(t, fs.FileMode(0o600), infoOf(t, file.Name()).Mode())
-				require.Equal(t, "old", contentOf(t, path))
+				require.Equal(t, "old", testutil.ReadText(t, path))
 				return writeNew(file)
 			}))
-			require.Equal(t, "new", contentOf(t, path))
+			require.Equal(t, "new", testutil.ReadText(t, path))
 			require.Equal(t, mode, infoOf(t, path).Mode())
 		})
 	}
@@ -97,7 +92,7 @@ func TestSymbolicLinksAreFollowed(t *testing.T) {
 					oldFile(t, "shared/file", 0o640)
 				}
 				require.NoError(t, Write("out", writeNew))
-				require.Equal(t, "new", contentOf(t, "shared/file"))
+				require.Equal(t, "new", testutil.ReadText(t, "shared/file"))
 				require.Equal(t, fs.ModeSymlink, infoOf(t, "out").Mode().Type())
 				require.Equal(t, []string{"file", "inner"}, namesIn(t, Dir("out")))
 				if exists {
@@ -123,7 +118,7 @@ func TestFailureLeavesTheOldContentAndNoTemporaryFile(t *testing.T) {
 	for _, name := range []string{"file", "link", "dangling", "missing"} {
 		require.ErrorIs(t, Write(name, func(file *os.File) error { return errors.Join(writeNew(file), failure) }), failure)
 	}
-	require.Equal(t, "old", contentOf(t, "file"))
+	require.Equal(t, "old", testutil.ReadText(t, "file"))
 	require.Equal(t, []string{"dangling", "file", "link"}, namesIn(t, "."))
 }
 
@@ -131,7 +126,7 @@ func TestConcurrentWritersAndOtherFilesAreLeftAlone(t *testing.T) {
 	t.Chdir(t.TempDir())
 	oldFile(t, "out.tmp", 0o600)
 	require.NoError(t, Write("out", func(file *os.File) error { return errors.Join(writeNew(file), Write("out", writeNew)) }))
-	require.Equal(t, "old", contentOf(t, "out.tmp"))
+	require.Equal(t, "old", testutil.ReadText(t, "out.tmp"))
 	require.Equal(t, []string{"out", "out.tmp"}, namesIn(t, "."))
 }
 
@@ -167,7 +162,7 @@ func TestDescriptorOfARegularFileIsContinued(t *testing.T) {
 		fmt.Fprint(redirected, ">")
 		require.Empty(t, Dir(name))
 	}
-	require.Equal(t, "<new><new>", contentOf(t, "log"))
+	require.Equal(t, "<new><new>", testutil.ReadText(t, "log"))
 }
 
 func TestDirOfABareNameIsTheWorkingDirectory(t *testing.T) {
@@ -202,12 +197,12 @@ func TestOverwritingChangesTheSameFileOnlyAfterSuccess(t *testing.T) {
 	require.NoError(t, os.WriteFile("out", []byte("longer"), 0o600))
 	before := infoOf(t, "out")
 	require.ErrorIs(t, overwriteViaTempDir("out", func(*os.File) error { return io.EOF }), io.EOF)
-	require.Equal(t, "longer", contentOf(t, "out"))
+	require.Equal(t, "longer", testutil.ReadText(t, "out"))
 	require.NoError(t, overwriteViaTempDir("out", writeNew))
-	require.Equal(t, "new", contentOf(t, "out"))
+	require.Equal(t, "new", testutil.ReadText(t, "out"))
 	require.Equal(t, []string{"out"}, namesIn(t, "."))
 	require.NoError(t, overwriteFromFile("out", oldFile(t, "source", 0o600)))
-	require.Equal(t, "old", contentOf(t, "out"))
+	require.Equal(t, "old", testutil.ReadText(t, "out"))
 	require.True(t, os.SameFile(before, infoOf(t, "out")))
 
 	require.EqualError(t, overwriteViaTempDir("missing", nil), "failed to open the file: no such file or directory")

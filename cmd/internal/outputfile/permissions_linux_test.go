@@ -9,6 +9,8 @@ import (
 
 	"github.com/stretchr/testify/require"
 	"golang.org/x/sys/unix"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 const otherID, nobodyID = 4711, 65534
@@ -57,10 +59,10 @@ func TestWritableFileThatCannotBeReplacedIsOverwritten(t *testing.T) {
 			require.NoError(t, os.Chown(oldFile(t, "out", 0o666), otherID, otherID))
 			failure := errors.New("failure")
 			require.ErrorIs(t, writeAsNobody(t, "out", func(file *os.File) error { return errors.Join(writeNew(file), failure) }), failure)
-			require.Equal(t, "old", contentOf(t, "out"))
+			require.Equal(t, "old", testutil.ReadText(t, "out"))
 
 			require.NoError(t, writeAsNobody(t, "out", writeNew))
-			require.Equal(t, "new", contentOf(t, "out"))
+			require.Equal(t, "new", testutil.ReadText(t, "out"))
 			require.Equal(t, []string{"out"}, namesIn(t, "."))
 		})
 	}

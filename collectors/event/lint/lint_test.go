@@ -2,7 +2,6 @@ package lint
 
 import (
 	"fmt"
-	"os"
 	"slices"
 	"strings"
 	"testing"
@@ -10,6 +9,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/watchdog"
 )
@@ -72,10 +72,9 @@ func TestFindingsExplainEnvelopeAndSyntaxErrors(t *testing.T) {
 // it are the expected findings.
 func TestEveryDataFindingMatchesGoldenFile(t *testing.T) {
 	const file = "testdata/findings.txt"
-	content, err := os.ReadFile(file)
-	require.NoError(t, err)
+	content := testutil.ReadText(t, file)
 	have := ""
-	for line := range strings.Lines(string(content)) {
+	for line := range strings.Lines(content) {
 		if strings.HasPrefix(line, " ") {
 			continue
 		}

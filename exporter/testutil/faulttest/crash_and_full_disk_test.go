@@ -47,8 +47,8 @@ func TestStateAfterKillsEqualsUninterruptedReplay(t *testing.T) {
 	random := rand.New(rand.NewPCG(seed, 0))
 	b := newBroker(t)
 	// Short idle timeouts make chats end during the test.
-	configFile := writeTempFile(t, "c.yml", "chats: {idle_timeout: 2s, idle_timeouts: {web: 1s, whatsapp: 3s, voice: 2s}}\n")
-	key := writeTempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
+	configFile := testutil.TempFile(t, "c.yml", "chats: {idle_timeout: 2s, idle_timeouts: {web: 1s, whatsapp: 3s, voice: 2s}}\n")
+	key := testutil.TempFile(t, "users.key", "000102030405060708090a0b0c0d0e0f\n")
 	d := newDaemon(t, b, "--config.file="+configFile, "--users.key-file="+key).start()
 	stopScraping := scrapeContinuously(t, d.Server)
 	for i := range kills {

@@ -161,10 +161,3 @@ func (d *daemon) stopAndLoad() *engine.Checkpoint {
 	require.NoError(d.t, err)
 	return cp
 }
-
-func writeTempFile(t *testing.T, name, text string) string {
-	t.Helper()
-	path := filepath.Join(t.TempDir(), name)
-	require.NoError(t, os.WriteFile(path, []byte(text), 0o600))
-	return path
-}

@@ -2,12 +2,12 @@ package golden
 
 import (
 	"fmt"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // recorder collects the failures that a helper reports instead of failing the test.
@@ -36,15 +36,13 @@ func TestEachModeRewritesOnlyItsOwnKindOfFile(t *testing.T) {
 			t.Setenv("UPDATE_GOLDEN", c.update)
 			*generate = c.generate
 			t.Cleanup(func() { *generate = false })
-			path := filepath.Join(t.TempDir(), "file")
-			require.NoError(t, os.WriteFile(path, []byte("old\n"), 0o600))
+			path := testutil.TempFile(t, "file", "old\n")
 
 			r := &recorder{TB: t}
 			c.check(r, path, "new\n")
 
-			content, err := os.ReadFile(path)
-			require.NoError(t, err)
-			require.Equal(t, c.wantContent, string(content))
+			content := testutil.ReadText(t, path)
+			require.Equal(t, c.wantContent, content)
 			if c.wantFailure == "" {
 				require.Empty(t, r.failures)
 				return

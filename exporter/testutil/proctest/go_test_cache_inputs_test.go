@@ -76,9 +76,7 @@ func writeSampleModule(t *testing.T) string {
 		require.NoError(t, os.WriteFile(filepath.Join(dir, path), []byte(text), 0o600))
 	}
 	read := func(path string) string {
-		text, err := os.ReadFile(filepath.Join(root, path))
-		require.NoError(t, err)
-		return string(text)
+		return testutil.ReadText(t, filepath.Join(root, path))
 	}
 	for path, text := range sampleModule {
 		write(path, text)

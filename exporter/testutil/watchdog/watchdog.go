@@ -24,10 +24,10 @@ const maxPrintedBytes = 4 << 10
 //
 //	defer watchdog.Watch(input)()
 func Watch(inputs ...any) (done func()) {
-	from := cpuTime()
+	from := CPUTime()
 	ended := make(chan struct{})
 	go func() {
-		for left := cpuLimit; left > 0; left = from + cpuLimit - cpuTime() {
+		for left := cpuLimit; left > 0; left = from + cpuLimit - CPUTime() {
 			select {
 			case <-ended:
 				return
@@ -40,8 +40,8 @@ func Watch(inputs ...any) (done func()) {
 	return func() { close(ended) }
 }
 
-// cpuTime returns the CPU time that this process has used.
-func cpuTime() time.Duration {
+// CPUTime returns the CPU time that this process has used.
+func CPUTime() time.Duration {
 	var r syscall.Rusage
 	if err := syscall.Getrusage(syscall.RUSAGE_SELF, &r); err != nil {
 		panic(err)

@@ -2,13 +2,13 @@ package chatlog
 
 import (
 	"fmt"
-	"os"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/exports"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestOnlyMessagesCount(t *testing.T) {
@@ -83,14 +83,13 @@ func TestALongChainOfNestedRepliesIsReadWhole(t *testing.T) {
 }
 
 func TestEveryKnownExportIsDocumentedAndTested(t *testing.T) {
-	reference, err := os.ReadFile("../../../../deploy/docs/reference/chat-logs.md")
-	require.NoError(t, err)
+	reference := testutil.ReadText(t, "../../../../deploy/docs/reference/chat-logs.md")
 	var tested string
 	for _, file := range layouts(t) {
 		tested += "\n" + file.Name
 	}
 	for _, e := range exports.Known {
-		require.True(t, strings.Contains(string(reference), "\n| "+e.Name+" |"), "the reference lacks %s", e.Name)
+		require.True(t, strings.Contains(reference, "\n| "+e.Name+" |"), "the reference lacks %s", e.Name)
 		require.True(t, strings.Contains(tested, "\n"+e.Name), "layouts.txtar lacks %s", e.Name)
 	}
 }

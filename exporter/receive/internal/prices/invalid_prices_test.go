@@ -5,13 +5,13 @@ import (
 	"fmt"
 	"log/slog"
 	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/collectors/event"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 func TestBadPriceSkipsOnlyItsModel(t *testing.T) {
@@ -61,8 +61,7 @@ func TestListOfOnlyImplausiblePricesLoadsWithABoundedWarning(t *testing.T) {
 }
 
 func TestSkippedModelsAreLoggedOncePerChange(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "prices.json")
-	require.NoError(t, os.WriteFile(path, []byte(`{"a": {"input_cost_per_token": 2.5}, "b": {"input_cost_per_token": 1e-6}}`), 0o600))
+	path := testutil.TempFile(t, "prices.json", `{"a": {"input_cost_per_token": 2.5}, "b": {"input_cost_per_token": 1e-6}}`)
 	var log strings.Builder
 	f, err := Open(path, slog.New(slog.NewTextHandler(&log, nil)))
 	require.NoError(t, err)
@@ -152,8 +151,7 @@ func TestTrailingCommaMayPrecedeAnyWhitespace(t *testing.T) {
 }
 
 func TestCorruptArchiveIsReportedWithItsPathAndCause(t *testing.T) {
-	path := filepath.Join(t.TempDir(), "prices.json.gz")
-	require.NoError(t, os.WriteFile(path, []byte("\x1f\x8b\x08\x00"), 0o600))
+	path := testutil.TempFile(t, "prices.json.gz", "\x1f\x8b\x08\x00")
 	_, err := Open(path, slog.New(slog.DiscardHandler))
 	require.ErrorContains(t, err, "read price list "+path+": ")
 	require.Error(t, errors.Unwrap(err))
