@@ -5,6 +5,7 @@ import (
 	"context"
 	"log/slog"
 	"runtime/debug"
+	"slices"
 	"strings"
 	"sync"
 	"testing"
@@ -22,6 +23,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/self"
 	"github.com/bot-exporter/bot-exporter/exporter/config"
 	"github.com/bot-exporter/bot-exporter/exporter/expose"
+	"github.com/bot-exporter/bot-exporter/exporter/simulate"
 	"github.com/bot-exporter/bot-exporter/exporter/stream"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
@@ -254,4 +256,25 @@ func (r *runningEngine) requireState(want *collectors.Set) {
 		require.Equal(r.t, section.Version, have[i].Version, section.Name)
 		require.True(r.t, bytes.Equal(section.Data, have[i].Data), "section %s differs", section.Name)
 	}
+}
+
+// simulatedMessages returns n simulated events as the broker would deliver them.
+func simulatedMessages(n int) []stream.Message {
+	if n > len(sharedMessages()) {
+		return simulateMessages(n)
+	}
+	return slices.Clip(slices.Clone(sharedMessages()[:n]))
+}
+
+// sharedMessages is enough for most tests. They must not modify the payloads.
+var sharedMessages = sync.OnceValue(func() []stream.Message { return simulateMessages(8000) })
+
+func simulateMessages(n int) []stream.Message {
+	sim := simulate.New(simulate.Config{Seed: 1, Start: time.Unix(1_800_000_000, 0)})
+	list := make([]stream.Message, n)
+	for i := range list {
+		at, e := sim.Next()
+		list[i] = stream.Message{Seq: uint64(i + 1), Time: at.UnixNano(), Data: e.AppendJSON(nil, "")}
+	}
+	return list
 }

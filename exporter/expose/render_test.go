@@ -171,7 +171,8 @@ func TestNumberFormattingEqualsLibrary(t *testing.T) {
 		set := collectors.New(collectors.Defaults())
 		set.AddLost(1)
 		c, want := NewSnapshot(set, 0), libraryFamilies(set, 0)
-		c.family(collectors.EventsLost).values[0] = v
+		lost := slices.IndexFunc(c.families, func(f familyValues) bool { return f.def == collectors.EventsLost })
+		c.families[lost].values[0] = v
 		for _, mf := range want {
 			if mf.GetName() == collectors.EventsLost.Name {
 				mf.Metric[0].Counter.Value = proto.Float64(v)

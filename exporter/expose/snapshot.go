@@ -95,14 +95,3 @@ func (n *familyValues) row(i uint32) (ids []uint32, origin origin) {
 	row := n.rows[int(i)*width:][:width]
 	return row[:width-1], n.origins[row[width-1]]
 }
-
-// family returns the values of a metric. The result is empty if the snapshot does not contain the
-// metric.
-func (c *Snapshot) family(d *metric.Def) *familyValues {
-	for i := range c.families {
-		if c.families[i].def == d {
-			return &c.families[i]
-		}
-	}
-	return &familyValues{familyFormat: newFamilyFormat(d)}
-}
