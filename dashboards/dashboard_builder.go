@@ -141,7 +141,7 @@ func (b *board) place(p *panel, x, y, height uint32) {
 func (b *board) build() (Dashboard, error) {
 	if b.UID != healthUID {
 		b.addUserWindowVariable()
-		b.addCompareVariable()
+		b.addCompareVariables()
 	}
 	b.addWindowVariables()
 	b.addAnnotations()

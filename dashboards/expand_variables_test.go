@@ -48,7 +48,7 @@ func TestPointsAreRoundedDownToTheStep(t *testing.T) {
 }
 
 func TestFillExpandsEveryVariable(t *testing.T) {
-	const query = "$__range $__interval $window $job ${bot:regex}, @ ${__from:date:seconds} offset $compare, " +
+	const query = "$__range $__interval $window $job ${bot:regex}, @ ${__from:date:seconds} offset $offset, " +
 		"@ ${__from:date:seconds}, @ ${__to:date:seconds}"
 	view := View{Range: time.Hour, Step: time.Minute}
 	require.Equal(t, "3600s 60s 7d .* .*, offset 608400s, offset 3600s, @ end()", view.Fill(query))

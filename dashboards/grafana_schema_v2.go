@@ -185,6 +185,7 @@ func variableV2(v *dashboard.VariableModel) (v2.VariableKind, error) {
 	if v.Regex != nil {
 		k.Spec.Regex = *v.Regex
 	}
+	k.Spec.SkipUrlSync = v.SkipUrlSync != nil
 	k.Spec.Multi = v.Multi != nil
 	k.Spec.IncludeAll = v.IncludeAll != nil
 	k.Spec.Query = queryV2(object{"query": v.Query, "refId": v.Name})

@@ -102,7 +102,7 @@ func datasourceOf(query any) object {
 }
 
 func toClassicVariable(kind, spec any) object {
-	v := pickNonZero(spec, "name", "label", "current", "definition", "allValue", "regex", "multi", "includeAll")
+	v := pickNonZero(spec, "name", "label", "current", "definition", "allValue", "regex", "multi", "includeAll", "skipUrlSync")
 	if jsonPath(spec, "hide") == "hideVariable" {
 		v["hide"] = 2.0
 	}

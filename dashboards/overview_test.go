@@ -68,6 +68,6 @@ func TestOverviewKPIsLinkToTheirDashboards(t *testing.T) {
 func TestOverviewComparesWithLastWeekByDefault(t *testing.T) {
 	all := allDashboards(t)
 	variables := all[slices.IndexFunc(all, func(d Dashboard) bool { return d.UID == overviewUID })].Classic.Templating.List
-	compare := variables[slices.IndexFunc(variables, func(v dashboard.VariableModel) bool { return "$"+v.Name == string(compareOffset) })]
-	assert.Equal(t, "1w", *compare.Current.Value.String)
+	compare := variables[slices.IndexFunc(variables, func(v dashboard.VariableModel) bool { return v.Name == "compare" })]
+	assert.Equal(t, option("1w earlier", "1w"), offsetFor(t, day, *compare.Current.Value.String, *compare.Current.Text.String))
 }

@@ -67,8 +67,8 @@ func TestMissingDataIsNotShownAsValues(t *testing.T) {
 		if !*q.Instant && strings.Contains(q.Expr, "histogram_quantile(") {
 			require.Contains(t, q.Expr, ") >= 0", "%s: lines must not span NaN values", where)
 		}
-		if strings.Contains(q.Expr, "@ ${__from:date:seconds} offset $compare") {
-			require.Regexp(t, "compare|change", *q.LegendFormat)
+		if strings.Contains(q.Expr, "@ ${__from:date:seconds} offset $offset") {
+			require.Regexp(t, "compare|offset:text|change", *q.LegendFormat)
 			volumes++
 		}
 	})
@@ -119,7 +119,7 @@ func TestQueriesApplySelectorReplicasAndAnchoring(t *testing.T) {
 	for _, d := range list {
 		for _, v := range d.Classic.Templating.List {
 			if v.Name == variableName(compareOffset) {
-				require.Empty(t, selectors(t, compareQuery(t, day)), "the variable must not read any series")
+				require.Empty(t, selectors(t, offsetQuery(day, autoCompare, "auto")), "the variable must not read any series")
 			} else if v.Type == dashboard.VariableTypeQuery {
 				require.Contains(t, *v.Query.String, `{namespace="bots"`, v.Name)
 			}

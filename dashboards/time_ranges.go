@@ -35,28 +35,38 @@ func (p *panel) atPresent() *panel {
 	return p
 }
 
-// addCompareVariable adds the variable for the offset of the comparison period. Its default is the length of the time
-// range, rounded up to whole weeks, so that both periods have the same weekdays and do not overlap.
-//
-// On every refresh, Grafana selects the first option if the selected option is gone. The default therefore sorts first,
-// and its value is in weeks, so that it never equals a fixed option. The fixed options keep the values of bookmarks.
-func (b *board) addCompareVariable() {
+// autoCompare is the value of the option "auto" under "Compare with". It is a valid duration, because links also
+// pass it to users' own dashboards, and it is spelled so that it differs from a fixed week.
+const autoCompare = "1w0d"
+
+// addCompareVariables adds the menu "Compare with", and the hidden offset that panels use. The menu is not a query
+// variable, because every refresh would then reset a value that is not among its options.
+func (b *board) addCompareVariables() {
+	menu := customVariable("compare", "Compare with", autoCompare,
+		option("auto", autoCompare), option("last week", string(week)), option("previous period", string(promql.Range)))
+	offset := offsetVariable()
+	b.addOptionalVariable(menu, b.uses(offset.Name))
+	if b.uses(offset.Name) {
+		b.addVariable(offset)
+	}
+}
+
+// offsetVariable returns a variable that repeats the choice under "Compare with". For "auto", it has the length of the
+// time range, rounded up to whole weeks, so that both periods have the same weekdays and do not overlap.
+func offsetVariable() dashboard.VariableModel {
 	const (
 		// A week in which the clocks go back has 3600 seconds more.
-		weeks      = `count_values("option", clamp_min(ceil(vector(($__range_s - 3600) / 604800)), 1))`
-		wholeWeeks = `label_replace(` + weeks + `, "option", "${1}w=${1}w earlier", "option", "(.+)")`
-		// This yields the text $__range. The escape stops Grafana from expanding it before a panel uses it.
-		wholeRange = `$$\x5f_range`
+		weeks = `count_values("o", clamp_min(ceil(vector(($__range_s - 3600) / 604800)), 1))`
+		auto  = `label_replace(` + weeks + `, "o", "${1}w=${1}w earlier", "o", "(.+)")`
+		// The result is like "7d=last week;5w=5w earlier". Unlike label_replace, label_join keeps the $ in $__range.
+		chosenAndAuto = `label_join(` + auto + `, "o", "$compare=${compare:text};", "none", "o")`
 	)
-	query := wholeWeeks
-	for _, fixed := range []string{"7d=last week", "1d=previous day", wholeRange + "=previous period"} {
-		query += ` or label_replace(vector(1), "option", "` + fixed + `", "option", "")`
-	}
-	v := queryVariable(variableName(compareOffset), "query_result("+query+")")
-	v.Label = new("Compare with")
-	v.Regex = new(`/"(?<value>[^=]+)=(?<text>.+)"/`)
+	v := queryVariable(variableName(compareOffset), "query_result("+chosenAndAuto+")")
+	v.Regex = new(`/"(?:` + autoCompare + `=.*;)?(?<value>[^=]+)=(?<text>[^;"]+)/`)
+	v.Hide = new(dashboard.VariableHideHideVariable)
 	v.Current = option("1w earlier", "1w")
-	b.addOptionalVariable(v)
+	v.SkipUrlSync = new(true) // a value from a link would override the query's result
+	return v
 }
 
 // autoWindow is a trailing window that grows with the time range.

@@ -2,7 +2,6 @@ package dashboards
 
 import (
 	"fmt"
-	"maps"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,34 +15,40 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
-func compareVariable(t *testing.T) dashboard.VariableModel {
-	t.Helper()
-	list := allDashboards(t)[0].Classic.Templating.List
-	return list[slices.IndexFunc(list, func(v dashboard.VariableModel) bool { return v.Name == variableName(compareOffset) })]
+// offsetQuery returns the query of the hidden offset for a time range and a choice under "Compare with".
+func offsetQuery(length time.Duration, value, text string) string {
+	seconds := fmt.Sprint(int64(length.Seconds()))
+	variables := strings.NewReplacer("query_result", "", "$__range_s", seconds, "$compare", value, "${compare:text}", text)
+	return variables.Replace(*offsetVariable().Query.String)
 }
 
-// compareQuery returns the query for the options of "Compare with" in a time range of the given length.
-func compareQuery(t *testing.T, length time.Duration) string {
+// offsetFor returns the only option that Grafana finds in the result of offsetQuery.
+func offsetFor(t *testing.T, length time.Duration, value, text string) *dashboard.VariableOption {
 	t.Helper()
-	seconds := fmt.Sprint(int64(length.Seconds()))
-	return strings.NewReplacer("query_result", "", "$__range_s", seconds, "$__range", seconds+"s").Replace(*compareVariable(t).Query.String)
+	result := promtest.History{}.At(t, offsetQuery(length, value, text), time.Unix(0, 0))
+	require.Len(t, result, 1)
+	pattern := regexp.MustCompile(strings.Trim(*offsetVariable().Regex, "/"))
+	m := pattern.FindStringSubmatch(result[0].Metric.String())
+	require.NotNil(t, m, result)
+	return option(m[pattern.SubexpIndex("text")], m[pattern.SubexpIndex("value")])
 }
 
 func TestComparisonPeriodDoesNotOverlapTheRange(t *testing.T) {
-	option := regexp.MustCompile(strings.Trim(*compareVariable(t).Regex, "/"))
-	for length, days := range map[time.Duration]int{time.Minute: 7, day: 7, 7 * day: 7, 7*day + time.Hour: 7, 8 * day: 14, 30 * day: 35} {
-		offsets := map[string]string{}
-		for _, s := range (promtest.History{}).At(t, compareQuery(t, length), time.Unix(0, 0)) {
-			m := option.FindStringSubmatch(s.Metric.String())
-			require.NotNil(t, m, s.Metric)
-			offsets[m[option.SubexpIndex("text")]] = m[option.SubexpIndex("value")]
-		}
-		weeks := fmt.Sprint(days/7, "w")
-		assert.Equal(t, map[string]string{
-			weeks + " earlier": weeks, "last week": "7d", "previous day": "1d", "previous period": "$__range",
-		}, offsets)
-		assert.Equal(t, weeks+" earlier", slices.Sorted(maps.Keys(offsets))[0], "Grafana falls back to the first option")
+	for length, weeks := range map[time.Duration]string{
+		time.Minute: "1w", day: "1w", 7 * day: "1w", 7*day + time.Hour: "1w", 8 * day: "2w", 30 * day: "5w",
+	} {
+		assert.Equal(t, option(weeks+" earlier", weeks), offsetFor(t, length, autoCompare, "auto"))
 	}
+}
+
+func TestComparisonPeriodOfALinkIsKept(t *testing.T) {
+	for value, text := range map[string]string{"7d": "last week", "$__range": "previous period", "14d": "14d", "1w": "1w"} {
+		assert.Equal(t, option(text, value), offsetFor(t, 30*day, value, text))
+	}
+	list := allDashboards(t)[0].Classic.Templating.List
+	menu := list[slices.IndexFunc(list, func(v dashboard.VariableModel) bool { return v.Name == "compare" })]
+	assert.Equal(t, dashboard.VariableTypeCustom, menu.Type, "a refresh resets a query variable")
+	assert.Equal(t, "auto : 1w0d,last week : 7d,previous period : $__range", *menu.Query.String)
 }
 
 func TestNoOfferedRangeEndsInTheFuture(t *testing.T) {

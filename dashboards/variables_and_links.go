@@ -17,7 +17,7 @@ import (
 // the comparison period, and the trailing windows of trends and of outages.
 const (
 	userWindow    promql.Window = "$window"
-	compareOffset promql.Window = "$compare"
+	compareOffset promql.Window = "$offset"
 	smoothing     promql.Window = "$smoothing"
 	outageWindow  promql.Window = "$outage"
 )
@@ -26,7 +26,7 @@ const (
 const (
 	userWindowText   = "last $window"
 	userWindowSuffix = " (" + userWindowText + ")" // ends the titles of panels that count users in a rolling window
-	comparedWith     = "${compare:text}"           // name of the comparison period that the user selected
+	comparedWith     = "${offset:text}"            // name of the comparison period that the user selected
 )
 
 func stringQuery(s string) *dashboard.StringOrMap { return &dashboard.StringOrMap{String: &s} }
@@ -105,24 +105,39 @@ func queryVariable(name, query string) dashboard.VariableModel {
 
 func variableName(w promql.Window) string { return strings.TrimPrefix(string(w), "$") }
 
-// addUserWindowVariable adds the variable for the rolling window of unique users.
-func (b *board) addUserWindowVariable() {
-	windows := collectors.Window.Values
-	v := dashboard.VariableModel{
-		Type: dashboard.VariableTypeCustom, Name: variableName(userWindow), Label: new("User window"),
-		Query: stringQuery(strings.Join(windows, ",")), Current: option(string(week), string(week)),
-	}
-	for _, w := range windows {
-		o := option(w, w)
-		*o.Selected = w == string(week)
+// customVariable returns a menu of fixed options, in which the option with the given value is selected.
+func customVariable(name, label, selected string, choices ...*dashboard.VariableOption) dashboard.VariableModel {
+	v := dashboard.VariableModel{Type: dashboard.VariableTypeCustom, Name: name, Label: &label}
+	var entries []string
+	for _, o := range choices {
+		entry := *o.Value.String
+		*o.Selected = entry == selected
+		if *o.Selected {
+			v.Current = o
+		}
+		if *o.Text.String != entry {
+			entry = *o.Text.String + " : " + entry
+		}
+		entries = append(entries, entry)
 		v.Options = append(v.Options, *o)
 	}
-	b.addOptionalVariable(v)
+	v.Query = stringQuery(strings.Join(entries, ","))
+	return v
 }
 
-// addOptionalVariable adds a variable, and hides it if no panel uses it. Links still pass it on to other dashboards.
-func (b *board) addOptionalVariable(v dashboard.VariableModel) {
-	if !b.uses(v.Name) {
+// addUserWindowVariable adds the variable for the rolling window of unique users.
+func (b *board) addUserWindowVariable() {
+	var windows []*dashboard.VariableOption
+	for _, w := range collectors.Window.Values {
+		windows = append(windows, option(w, w))
+	}
+	v := customVariable(variableName(userWindow), "User window", string(week), windows...)
+	b.addOptionalVariable(v, b.uses(v.Name))
+}
+
+// addOptionalVariable adds a variable, and hides it unless it is used. Links still pass it on to other dashboards.
+func (b *board) addOptionalVariable(v dashboard.VariableModel, used bool) {
+	if !used {
 		v.Hide = new(dashboard.VariableHideHideVariable)
 	}
 	b.addVariable(v)

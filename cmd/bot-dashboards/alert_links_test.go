@@ -298,7 +298,7 @@ func (b browser) lines(t *testing.T, p *dashboards.Panel, selected map[string]st
 		}
 		expr := grafanatest.SelectValues(shown, q.Expr, selected)
 		for _, s := range b.history.Over(t, expr, first, last, shown.Step) {
-			l := line{name: strings.ReplaceAll(grafanatest.FillLegend(*q.LegendFormat, s.Metric), "${compare:text}", lastWeekLine)}
+			l := line{name: strings.ReplaceAll(grafanatest.FillLegend(*q.LegendFormat, s.Metric), "${offset:text}", lastWeekLine)}
 			if point := s.Floats[0]; point.T == first.UnixMilli() {
 				l.first = point.F
 			}
