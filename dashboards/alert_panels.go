@@ -1,7 +1,6 @@
 package dashboards
 
 import (
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
@@ -107,8 +106,8 @@ const alertLinkTitle, alertLinkPath = "Open the dashboard for this alert", "/d/b
 // alertVariables holds the URL parameters that select the subject of a row's alert.
 var alertVariables = append(slices.Clone(rowVariables), "var-segment=${__data.fields.Segment:percentencode}")
 
-// millisecondsColumn returns the settings for a hidden column that holds a time for links.
-func millisecondsColumn() []field { return append(hide(), unit(unitPlain), decimals(0)) }
+// linkNumberColumn returns the settings for a hidden column that holds a whole number for links.
+func linkNumberColumn() []field { return append(hide(), unit(unitPlain), decimals(0)) }
 
 // everything is the label value with which a link selects all values of a variable.
 const everything = "All"
@@ -116,7 +115,11 @@ const everything = "All"
 // alertList shows the firing alerts, most severe first. Several rules of an alert can fire at once, so
 // each row shows the rule that has been active for longest.
 func (b *board) alertList() *panel {
-	toDashboard := linkToLast("${__data.fields.Range}", alertLinkTitle, alertLinkPath, alertVariables...)
+	length := "${__data.fields.Range}"
+	if b.UID == overviewUID {
+		length = "${__data.fields.hours}h-" + length // adds the alert's age, to show how the incident began
+	}
+	toDashboard := linkToLast(length, alertLinkTitle, alertLinkPath, alertVariables...)
 	notApplicable := mapped(valueMapping("", "–"))
 	p := b.table("Firing alerts", "Firing alerts for the selected bots and channels and for the exporter, most severe first.\n\n"+
 		"Click an alert name to see its chart, or \"Runbook\" for steps to fix the problem.").
@@ -131,12 +134,17 @@ func (b *board) alertList() *panel {
 		addColumn(alertState.Name, "Runbook", b.runbookCell())
 
 	subject := []metric.Label{alertName, metric.Bot, metric.Channel, alertSegment, alertTool}
-	byRule := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each()).Lowest(subject...).
-		JoinLabels(alertRule, alertName, alertBaseline, alertWindow)
+	starts := b.firingAlerts().Each().MulIgnoring(alertState, promql.Scope{}.Of(alertsActiveSince).Each())
+	byRule := starts.Lowest(subject...).JoinLabels(alertRule, alertName, alertBaseline, alertWindow)
 	windows := rules.IncidentWindows().Lowest(subject...).JoinLabels(alertRule, alertWindow)
 	since := byRule.MulCopying([]metric.Label{alertRule}, windows, subject...).OrIgnoring(alertRule, byRule).
 		Min(append(subject, severity, alertModule, alertRule, alertState)...)
-	p.sinceColumn(promql.Number(1000).Mul(since).DefaultLabel(metric.Bot, everything).DefaultLabel(metric.Channel, everything))
+	p.column("Since", withBotAndChannel(promql.Number(1000).Mul(since)), unit("time:[since] MMM D, HH:mm"), cellWidth(176))
+	if b.UID == overviewUID {
+		hours := promql.Time().Sub(starts.Min(subject...)).Div(promql.Number(time.Hour.Seconds())).Func("floor")
+		recent := mapped(valueMapping("1", "0")) // the shortest range already includes the start of such an alert
+		p.column("hours", withBotAndChannel(hours), append(linkNumberColumn(), recent)...)
+	}
 
 	o := options[table.Options](p)
 	o.ShowHeader = false // leaves room for another alert
@@ -144,19 +152,9 @@ func (b *board) alertList() *panel {
 	return p.noValue("No alerts are firing").atPresent()
 }
 
-// sinceColumn adds the time at which each alert began. On the overview, it links to the whole incident, because the
-// link of the alert's name opens only the latest windows.
-func (p *panel) sinceColumn(since promql.Expr) {
-	const leadIn = 12 * time.Hour // a small bot's alert can fire hours after the cause
-	fields := []field{unit("time:[since] MMM D, HH:mm"), cellWidth(176)}
-	if p.board.UID == overviewUID {
-		from := p.calculate("from", "Value", "-", fmt.Sprint(leadIn.Milliseconds()))
-		p.addColumn(from, from, millisecondsColumn())
-		url := alertLinkPath + "?from=${__data.fields.from}&to=now&" + strings.Join(alertVariables, "&")
-		fields = append(fields, linked(linkTo("See how the problem began", url)))
-		*p.Description += " Click the time to see how the problem began."
-	}
-	p.column("Since", since, fields...)
+// withBotAndChannel makes the links of an alert without a bot or a channel select all of them.
+func withBotAndChannel(e promql.Expr) promql.Expr {
+	return e.DefaultLabel(metric.Bot, everything).DefaultLabel(metric.Channel, everything)
 }
 
 // runbookCell returns the settings that turn any cell in an alert's row into a link to its runbook.
@@ -193,7 +191,7 @@ func (b *board) alertHistory() *panel {
 	edge := func(function string, margin time.Duration) promql.Expr {
 		return promql.Number(1000).Mul(inWeek(function, fired.Func("timestamp")).Add(promql.Number(margin.Seconds())).NotInFuture())
 	}
-	digits := millisecondsColumn()
+	digits := linkNumberColumn()
 	return p.column("Count", inWeek("count_over_time", began), cellWidth(70)).
 		column("Duration", promql.Number(300).Mul(inWeek("count_over_time", fired)), unit(unitSeconds), decimals(1), cellWidth(110)).
 		column("from", edge("min_over_time", -time.Duration(rules.IncidentRange)), digits...).

@@ -269,7 +269,7 @@ func TestLinksAndVariablesResolve(t *testing.T) {
 		require.NoError(t, err)
 		for _, m := range regexp.MustCompile(`"url": "/d/(.+?)\?(.*)"`).FindAllSubmatch(b, -1) {
 			require.Contains(t, uids, string(m[1]))
-			require.Regexp(t, `^(\$\{__url_time_range\}|from=now-(3h|\$\{__data\.fields\.Range\})&to=now|from=\$\{__data\.fields\.from\}&to=(now|\$\{__data\.fields\.to\}))(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{(__data\.fields\.[A-Z][a-z]+|__value\.raw):percentencode\})+$`, string(m[2]))
+			require.Regexp(t, `^(\$\{__url_time_range\}|from=now-(3h|(\$\{__data\.fields\.hours\}h-)?\$\{__data\.fields\.Range\})&to=now|from=\$\{__data\.fields\.from\}&to=\$\{__data\.fields\.to\})(&\$\{(__all_variables|[a-z]+:queryparam)\}|&var-[a-z]+=\$\{(__data\.fields\.[A-Z][a-z]+|__value\.raw):percentencode\})+$`, string(m[2]))
 		}
 		var got []string
 		for _, v := range d.Classic.Templating.List {

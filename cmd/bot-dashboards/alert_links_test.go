@@ -113,6 +113,20 @@ func TestAlertLinksOpenAChartOfTheProblem(t *testing.T) {
 	})
 }
 
+func TestOverviewLinksToTheStartOfALongIncident(t *testing.T) {
+	const series = `alertname="BotHandoverRateHigh",module="handover",severity="warning",bot="shop"`
+	boards, err := dashboards.All(dashboards.Defaults())
+	require.NoError(t, err)
+	b := browser{boards: boards, now: time.Unix(0, 0).Add(30 * time.Hour)}
+	b.history.Load(t, time.Hour, `ALERTS{alertstate="firing",`+series+`} 1x30`)
+	b.history.Load(t, time.Hour, `ALERTS_FOR_STATE{`+series+`} 600x30`)
+
+	alert := promtest.Alert{Name: "BotHandoverRateHigh", Labels: labels.FromStrings("bot", "shop")}
+	link, err := url.Parse(b.alertLink(t, "Firing alerts", alert))
+	require.NoError(t, err)
+	assert.Equal(t, "now-29h-3h", link.Query().Get("from"))
+}
+
 func TestLinksOfTunedAlertsOpenAChartOfTheProblem(t *testing.T) {
 	cfg := tunedConfig(t)
 	followAlertLinks(t, tunedIncidents, cfg.Rules, cfg)
@@ -236,9 +250,11 @@ func (b browser) requireProblemVisible(t *testing.T, address string, longest tim
 	require.Equal(t, "now", parameters.Get("to"), address)
 	var length time.Duration
 	if text, relative := strings.CutPrefix(parameters.Get("from"), "now-"); relative {
-		parsed, err := model.ParseDuration(text)
-		require.NoError(t, err, address)
-		length = time.Duration(parsed)
+		for term := range strings.SplitSeq(text, "-") {
+			parsed, err := model.ParseDuration(term)
+			require.NoError(t, err, address)
+			length += time.Duration(parsed)
+		}
 	} else {
 		length = b.now.Sub(unixMillis(t, text)).Round(time.Hour)
 	}
