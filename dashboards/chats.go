@@ -62,7 +62,6 @@ func (b *board) repeatContactRate() *panel {
 }
 
 func chatsBoard(b *board) {
-	b.row(rangeRow)
 	b.statusLine()
 	b.alertCharts(
 		b.linkToBreakdowns(b.rateTrend(collectors.FallbackRate)).withUsual(b.usual(collectors.FallbackBaseline)).noValue(noFallback),

@@ -102,7 +102,6 @@ func (b *board) up(window promql.Window) promql.Expr {
 func (b *board) healthState() {
 	down := promql.Number(0)
 
-	b.row("Current status")
 	b.line(tileHeight,
 		b.stat("Ready", "Shows \"yes\" if the exporter process has caught up with the NATS stream and serves complete metrics. Shows "+
 			"\"no\" if the process is not ready or Prometheus cannot scrape it.").

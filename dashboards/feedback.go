@@ -40,7 +40,6 @@ func feedbackBoard(b *board) {
 	// The KPI's name alone would suggest all responses that users could rate.
 	rated := b.kpi(collectors.RatedResponses).override("byName", thisPeriod, unit("suffix:rated")).noValue(noRating)
 
-	b.row(rangeRow)
 	b.line(tileHeight,
 		b.kpi(collectors.PositiveShare).noValue(noRating),
 		rated,

@@ -54,17 +54,15 @@ func manifest(d *classic) (resource.Manifest, error) {
 		grid := layout.Spec.Rows[len(layout.Spec.Rows)-1].Spec.Layout.GridLayoutKind
 		grid.Spec.Items = append(grid.Spec.Items, *item)
 	}
-	for _, p := range d.Panels { // this list mixes rows and panels, and always starts with a row
+	if d.Panels[0].RowPanel == nil {
+		layout.Spec.Rows = append(layout.Spec.Rows, rowV2("", false))
+	}
+	for _, p := range d.Panels { // this list mixes rows and panels
 		if p.Panel != nil {
 			add(p.Panel)
 			continue
 		}
-		row := v2.NewRowsLayoutRowKind()
-		row.Spec.Title = p.RowPanel.Title
-		row.Spec.Collapse = &p.RowPanel.Collapsed
-		row.Spec.HideHeader = new(false)
-		row.Spec.Layout.GridLayoutKind = v2.NewGridLayoutKind()
-		layout.Spec.Rows = append(layout.Spec.Rows, *row)
+		layout.Spec.Rows = append(layout.Spec.Rows, rowV2(*p.RowPanel.Title, p.RowPanel.Collapsed))
 		top = p.RowPanel.GridPos.Y + 1
 		for i := range p.RowPanel.Panels {
 			add(&p.RowPanel.Panels[i])
@@ -74,6 +72,16 @@ func manifest(d *classic) (resource.Manifest, error) {
 	return resource.Manifest{
 		ApiVersion: resource.DashboardV2Beta1, Kind: resource.DashboardKind, Metadata: resource.Metadata{Name: *d.Uid}, Spec: spec,
 	}, errors.Join(errs...)
+}
+
+// rowV2 returns an empty row. Without a title, it has no header.
+func rowV2(title string, collapsed bool) v2.RowsLayoutRowKind {
+	row := v2.NewRowsLayoutRowKind()
+	row.Spec.Title = &title
+	row.Spec.Collapse = &collapsed
+	row.Spec.HideHeader = new(title == "")
+	row.Spec.Layout.GridLayoutKind = v2.NewGridLayoutKind()
+	return *row
 }
 
 // convertJSON copies a value to another type that has the same JSON structure.

@@ -75,7 +75,11 @@ func toClassic(d object) object {
 	for _, r := range jsonList(jsonPath(spec, "layout", "spec", "rows")) {
 		row, inside := pickNonZero(jsonPath(r, "spec"), "title"), []any{}
 		row["type"], row["collapsed"], row["gridPos"] = "row", jsonPath(r, "spec", "collapse"), object{"x": 0.0, "y": y, "w": 24.0, "h": 1.0}
-		top := y + 1
+		top := y
+		if jsonPath(r, "spec", "hideHeader") == false {
+			panels = append(panels, row)
+			top++
+		}
 		for _, item := range jsonList(jsonPath(r, "spec", "layout", "spec", "items")) {
 			item := jsonPath(item, "spec")
 			p := toClassicPanel(jsonPath(spec, "elements", jsonPath(item, "element", "name").(string), "spec"))
@@ -84,9 +88,9 @@ func toClassic(d object) object {
 			inside = append(inside, p)
 		}
 		if row["collapsed"] == true {
-			row["panels"], panels = inside, append(panels, row)
+			row["panels"] = inside
 		} else {
-			row["panels"], panels = []any{}, append(append(panels, row), inside...)
+			row["panels"], panels = []any{}, append(panels, inside...)
 		}
 	}
 	return object{

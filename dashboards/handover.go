@@ -72,7 +72,6 @@ func handoverBoard(b *board) {
 	missed := countAll(collectors.HandoverUnanswered)
 	q := b.alertLimits[collectors.WaitForOperator.Name].Quantile
 
-	b.row(rangeRow)
 	b.statusLine(b.stat("Waiting for a human agent", "Number of users who are waiting for a human agent to join their chat, and the "+
 		"longest current wait. Users who asked more than an hour ago are not counted, because they have probably "+
 		"left.").

@@ -49,7 +49,6 @@ func llmBoard(b *board) {
 	cost := countAll(collectors.LLMCost)
 	read := countAll(collectors.LLMInputTokens)
 
-	b.row(rangeRow)
 	b.statusLine()
 	shared := sharedPanelsFor(b)
 	errorRate := b.errorRateChart("Error rate by bot and model", "Percentage of LLM calls that failed, for each bot, provider and model.",

@@ -22,7 +22,6 @@ func overviewBoard(b *board) {
 	b.trendResolution = "10m" // the overview usually reads all bots, and often stays open
 	h := b.allHeadlines()
 	first := min(len(h.numbers), maxNumbers)
-	b.row(rangeRow)
 	b.line(tileHeight, h.numbers[:first]...)
 	b.statusLine()
 	for pair := range slices.Chunk(slices.Concat(h.trends, h.numbers[first:]), 2) {

@@ -28,7 +28,7 @@ func TestOverviewShowsKPIsAlertsAndTwoTrendsOnTheFirstScreen(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			all, err := All(cfg)
 			require.NoError(t, err)
-			assert.EqualValues(t, 1, overviewPanel(t, all, "Containment rate").GridPos.Y)
+			assert.Zero(t, overviewPanel(t, all, "Containment rate").GridPos.Y)
 			alerts := overviewPanel(t, all, "Firing alerts").GridPos
 			assert.LessOrEqual(t, int(alerts.Y+alerts.H), firstScreenLines)
 			for i, title := range []string{"Chat handover rate over time", "CSAT score over time"} {

@@ -29,7 +29,6 @@ func qualityBoard(b *board) {
 		key("Guardrail", collectors.Guardrail, append(freeFormColumn(), minWidth(120))...).
 		key("Applied to", side, filterable(), mapped(valueMapping("input", "User input", "output", "LLM output")), cellWidth(130))
 
-	b.row(rangeRow)
 	b.statusLine(
 		b.multiStat("Resolution and containment", "If the containment rate is much higher than the verified resolution rate, many "+
 			"users may be leaving without a solution.\n\n"+

@@ -48,7 +48,6 @@ func (b *board) ratingsByScore() *panel {
 }
 
 func satisfactionBoard(b *board) {
-	b.row(rangeRow)
 	b.line(tileHeight,
 		b.kpi(collectors.AverageCSAT).noValue(noVote),
 		b.kpi(collectors.Votes).noValue(noVote),

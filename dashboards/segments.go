@@ -22,7 +22,6 @@ func segmentsBoard(b *board) {
 	b.filter(collectors.Segment, "Segment", collectors.SegmentChats)
 	chats := outcomeCounts{collectors.ChatsWithSegment.Numerator}
 
-	b.row(rangeRow)
 	b.statusLine()
 	b.line(6, b.segmentTrend(chats), b.outcomesChart(chats, "segments").noValue("No segments"))
 	b.line(11, b.segmentTable(chats))

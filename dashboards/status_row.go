@@ -14,7 +14,8 @@ import (
 
 const recentWindow promql.Window = "1h" // lookback of the panels that show the current state
 
-// rangeRow is the heading of the panels that cover the selected time range.
+// rangeRow is the heading of the panels that cover the selected time range. Dashboards with a status line
+// omit it, so that their charts fit on the first screen.
 const rangeRow = "In the selected time range"
 
 // statusLine adds a line with the firing alerts, any extra tiles and the age of the data. Only the
@@ -28,7 +29,8 @@ func (b *board) statusLine(extra ...*panel) {
 	if b.UID == overviewUID {
 		panels = slices.Insert(panels, 0, b.alertCount().withWidth(4))
 	}
-	b.line(tileHeight, panels...)
+	const height = 5 // fits three alerts
+	b.line(height, panels...)
 }
 
 // dataAge shows how long ago a ready exporter was last scraped. During the first day after

@@ -58,7 +58,6 @@ func trafficBoard(b *board) {
 	b.addVariable(inTitles)
 	week := b.heatTable(b.weeklyTraffic()).withWidth(14).noValue(noMessage)
 
-	b.row(rangeRow)
 	b.statusLine()
 	b.line(7, b.lines("Messages over time", "Number of messages, by channel. Times are in your browser's time zone.").
 		series("all channels", b.perStep(collectors.AllMessages), color(plain)).
