@@ -28,7 +28,8 @@ const latestPoint, usualLine = "last $smoothing", "usual"
 // Sentences for the descriptions of trends.
 const (
 	trailingNote = "\n\nEach point covers the $smoothing before it (see \"Smoothing\")."
-	usualNote    = "\n\nThe dashed green line is the usual value at that time, once the exporter has learned it."
+	usualNote    = "\n\nThe dashed green line is the usual value at that time, once the exporter has learned it. " +
+		"Vertical purple lines mark releases."
 )
 
 func minSampleNote(size int, k collectors.KPI) string {

@@ -33,8 +33,9 @@ func (b *board) cost() *panel {
 	earlier := b.scope.KPI(cost, promql.Range, compareOffset, collectors.Currency)
 	before := p.tableQuery(comparedPeriod, earlier.Func("round", 0.01).Where(">", 0))
 	unpriced := p.tableQuery("unpriced calls", b.total(collectors.UnpricedCalls).Func("round").Where(">", 0))
+	p.override("byName", collectors.Currency.Name, mapped(regexMapping("(.+)", "in $1")))
 	// Grafana converts a missing number to the text "undefined".
-	p.override("byName", before, mapped(numberAs("was $1"), anyTextAs("")))
+	p.override("byName", before, mapped(numberAs("(was $1)"), anyTextAs("")))
 	p.override("byName", unpriced, mapped(numberAs("($1 unpriced)"), anyTextAs("")))
 	return p.transform("merge", object{}).withCaption(before, unpriced).noValue(noCost)
 }
