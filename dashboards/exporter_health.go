@@ -218,9 +218,9 @@ func (b *board) healthEvents() {
 			series("test events", b.perStep(countAll(collectors.EventsIgnored)), color(primary)).
 			series("clamped: {{direction}}", b.perStep(countAll(collectors.EventsClamped), collectors.EventsClamped.Label("direction"))).
 			noValue(noEvent),
-		b.bars("HTTP receiver traffic", "Number of events that the HTTP receivers stored in NATS, and number of rejections by reason. The "+
+		b.lines("HTTP receiver traffic", "Number of events that the HTTP receivers stored in NATS, and number of rejections by reason. The "+
 			"chart sums all receivers and ignores the job and instance filters.").
-			series("stored", b.received(self.ReceivedEvents, promql.Interval), color(primary)).
+			trailingLine("stored", b.received(self.ReceivedEvents, promql.Interval), color(primary)).
 			series("rejected: {{reason}}", b.received(self.ReceiverRejected, promql.Interval, self.ReceiverRejected.Labels...).Where(">", 0)).
 			noValue("No receiver is being scraped"),
 	)

@@ -14,6 +14,7 @@ import (
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/dashboards/promql"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
 )
 
@@ -171,13 +172,21 @@ func TestAxesOfSharesHaveASoftMaximum(t *testing.T) {
 }
 
 func TestLinesAndChartsOfAlertsNeverReadAhead(t *testing.T) {
+	linked := map[rules.Panel]bool{}
+	for _, p := range PanelsOf(allDashboards(t), rules.AlertRules(rules.Defaults())) {
+		linked[p] = true
+	}
 	for _, d := range allDashboards(t) {
 		for _, p := range d.Panels {
 			c, ok := p.FieldConfig.Defaults.Custom.(*timeseries.FieldConfig)
-			if !ok || *c.DrawStyle == common.GraphDrawStyleBars && len(p.Alerts) == 0 {
+			showsAlert := len(p.Alerts) > 0 || linked[rules.Panel{Dashboard: d.UID, ID: *p.Id}]
+			hasLines := ok && *c.DrawStyle != common.GraphDrawStyleBars
+			if !hasLines && !showsAlert {
 				continue
 			}
-			assert.Equal(t, new(common.LineInterpolationStepAfter), c.LineInterpolation, "%s: %s", d.UID, *p.Title)
+			if ok {
+				assert.Equal(t, new(common.LineInterpolationStepAfter), c.LineInterpolation, "%s: %s", d.UID, *p.Title)
+			}
 			for _, q := range p.Queries() {
 				assert.NotContains(t, q.Expr, promql.NextStep, "%s: %s", d.UID, *p.Title)
 			}
