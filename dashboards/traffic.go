@@ -60,8 +60,8 @@ func trafficBoard(b *board) {
 
 	b.statusLine()
 	b.line(7, b.lines("Messages over time", "Number of messages, by channel. Times are in your browser's time zone.").
-		series("all channels", b.perStep(collectors.AllMessages), color(plain)).
-		partsOver(collectors.AllMessages, metric.Channel).withComparison(collectors.AllMessages).
+		partsOver(collectors.AllMessages, metric.Channel).
+		series("all channels", b.perStep(collectors.AllMessages), color(plain)).withComparison(collectors.AllMessages).
 		watchedBy("BotTrafficStopped").noValue(noMessage))
 	b.place(b.barsFromTable("By day of the week"+zoneSuffix,
 		"Number of messages on each day of the week, in the exporter's time zone. For a fair comparison, select a whole number of weeks, "+
