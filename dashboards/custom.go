@@ -12,6 +12,7 @@ func customModule() module {
 		description: "Shows business events that you define for your bots, such as orders or bookings.",
 		releases: func(s promql.Scope) promql.Expr {
 			s.Filters = nil
+			s.BotChannel = []string{promql.Selected(metric.Bot)} // a release affects all channels, but its event names only one
 			return s.Of(collectors.CustomEvents).Is(collectors.CustomKey, "release").ChangeInStep().Sum(metric.Bot).Where(">", 0)
 		},
 	}

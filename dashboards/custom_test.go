@@ -2,6 +2,7 @@ package dashboards
 
 import (
 	"fmt"
+	"strings"
 	"testing"
 	"time"
 
@@ -30,4 +31,19 @@ func TestEveryReleaseIsMarkedOnce(t *testing.T) {
 			require.WithinDuration(t, time.Unix(60*int64(at), 0), time.UnixMilli(markers[0].Floats[0].T), step)
 		}
 	}
+}
+
+func TestReleaseIsMarkedOnEveryChannelOfItsBot(t *testing.T) {
+	var h promtest.History
+	for _, bot := range []string{"shop", "bank"} {
+		h.Load(t, time.Minute, fmt.Sprintf(`%s{bot=%q,channel="web",%s="release"} 0x5 1x5`,
+			collectors.CustomEvents.Name, bot, collectors.CustomKey.Name))
+	}
+	expr, err := customModule().releases(promql.Dashboard()).PromQL()
+	require.NoError(t, err)
+	expr = strings.NewReplacer("${bot:regex}", "shop", "${channel:regex}", "app").Replace(expr)
+
+	markers := h.Over(t, View{Step: time.Minute}.Fill(expr), time.Unix(0, 0), time.Unix(600, 0), time.Minute)
+	require.Len(t, markers, 1)
+	require.Equal(t, "shop", markers[0].Metric.Get("bot"))
 }
