@@ -5,9 +5,11 @@ import (
 	"testing"
 	"time"
 
+	"github.com/grafana/grafana-foundation-sdk/go/dashboard"
 	"github.com/grafana/grafana-foundation-sdk/go/prometheus"
 	"github.com/prometheus/prometheus/model/labels"
 	"github.com/prometheus/prometheus/promql"
+	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/promtest"
@@ -41,6 +43,24 @@ func TestWaitingNowIsUnknownWithOnlyTickets(t *testing.T) {
 			}
 			column := slices.IndexFunc(table.Queries(), func(q *prometheus.Dataquery) bool { return *q.LegendFormat == "Waiting now" })
 			require.Equal(t, want, shown(table.Queries()[column].Expr), via)
+		})
+	}
+}
+
+func TestOverviewShowsKPIsAlertsAndTwoTrendsOnTheFirstScreen(t *testing.T) {
+	withMoneySaved := Defaults()
+	withMoneySaved.Value.Amount = 4
+	for name, cfg := range map[string]Config{"default": Defaults(), "with money saved": withMoneySaved} {
+		t.Run(name, func(t *testing.T) {
+			all, err := All(cfg)
+			require.NoError(t, err)
+			assert.Zero(t, overviewPanel(t, all, "Containment rate").GridPos.Y)
+			alerts := overviewPanel(t, all, "Firing alerts").GridPos
+			assert.LessOrEqual(t, int(alerts.Y+alerts.H), firstScreenLines)
+			for i, title := range []string{"Chat handover rate over time", "CSAT score over time"} {
+				want := dashboard.GridPos{X: 12 * uint32(i), Y: firstScreenLines - chartHeight, W: 12, H: chartHeight}
+				assert.Equal(t, want, *overviewPanel(t, all, title).GridPos, title)
+			}
 		})
 	}
 }

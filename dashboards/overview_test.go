@@ -21,24 +21,6 @@ func overviewPanel(t *testing.T, all []Dashboard, titlePrefix string) Panel {
 	return panels[i]
 }
 
-func TestOverviewShowsKPIsAlertsAndTwoTrendsOnTheFirstScreen(t *testing.T) {
-	withMoneySaved := Defaults()
-	withMoneySaved.Value.Amount = 4
-	for name, cfg := range map[string]Config{"default": Defaults(), "with money saved": withMoneySaved} {
-		t.Run(name, func(t *testing.T) {
-			all, err := All(cfg)
-			require.NoError(t, err)
-			assert.Zero(t, overviewPanel(t, all, "Containment rate").GridPos.Y)
-			alerts := overviewPanel(t, all, "Firing alerts").GridPos
-			assert.LessOrEqual(t, int(alerts.Y+alerts.H), firstScreenLines)
-			for i, title := range []string{"Chat handover rate over time", "CSAT score over time"} {
-				want := dashboard.GridPos{X: 12 * uint32(i), Y: firstScreenLines - chartHeight, W: 12, H: chartHeight}
-				assert.Equal(t, want, *overviewPanel(t, all, title).GridPos, title)
-			}
-		})
-	}
-}
-
 func TestOverviewKPIsLinkToTheirDashboards(t *testing.T) {
 	all := allDashboards(t)
 	removed := func(uid string) bool {
