@@ -42,7 +42,7 @@ func TestClusterPartitions(t *testing.T) {
 	_, section, _ := strings.Cut(read(t, filepath.Join(root, chartPage)), "\n## Partitions\n")
 	values := regexp.MustCompile("(?s)```yaml\n(.*?)```").FindStringSubmatch(section)
 	require.NoError(t, os.WriteFile(filepath.Join(i.dir, "partitions.yaml"), []byte(values[1]), 0o600))
-	i.paste(block(t, chartPage, "--nats.tick=1m"))
+	i.paste(block(t, chartPage, "extraArgs={--nats.tick=1m}"))
 	i.paste(block(t, chartPage, "helm install $release"))
 	printed := i.paste(block(t, chartPage, "--show=server"))
 	mapping := printed[strings.Index(printed, "mappings: {"):]
