@@ -69,11 +69,14 @@ func TestUpgradeOverPrometheus(t *testing.T) {
 		t.Skip("takes minutes; run by make check-upgrade")
 	}
 	for _, commit := range proctest.Releases() {
-		t.Run(commit, func(t *testing.T) { testUpgrade(t, program, proctest.BuildRelease(t, commit, t.TempDir())) })
+		for repeat := true; repeat; {
+			repeat = false
+			t.Run(commit, func(t *testing.T) { repeat = testUpgrade(t, program, proctest.BuildRelease(t, commit, t.TempDir())) })
+		}
 	}
 }
 
-func testUpgrade(t *testing.T, program, released string) {
+func testUpgrade(t *testing.T, program, released string) (repeat bool) {
 	now := time.Now().UTC().Truncate(backfillStep)
 	zone := morningZone(now)
 	location, err := time.LoadLocation(zone)
@@ -151,6 +154,10 @@ func testUpgrade(t *testing.T, program, released string) {
 		return len(upgraded.query(t, "query", query)) == len(all)
 	})
 	end := time.Now().Add(minQueryStep).Truncate(minQueryStep) // align with the query step, or the last samples are missed
+	if !end.Truncate(time.Hour).Before(now) {
+		t.Log("repeating the test, because a new hour has moved the user windows since the last reference sample")
+		return true
+	}
 	// Prometheus would extrapolate from the last scrape to an end in the future, which distorts small changes between periods.
 	upgraded.Until("each exporter was scraped at the end", func() bool {
 		query := fmt.Sprintf("timestamp(%s) >= %d", self.AppliedSequence.Name, end.Unix())
@@ -298,6 +305,7 @@ func testUpgrade(t *testing.T, program, released string) {
 			ask(a.Name, expr, before, theDayBefore, theDayBefore, before)
 		}
 	}
+	return false
 }
 
 // eventStreams holds simulated events in one unpartitioned stream and in two partitions. Each
