@@ -18,7 +18,7 @@ import (
 // chartHeight is the height of the first line of charts, which ends with a laptop's first screen.
 const chartHeight = 7
 
-// alertCharts places three or four charts in two lines. They fill the first screen below the status line, so
+// alertCharts places three or more charts in two lines. They fill the first screen below the status line, so
 // the link of any alert opens with its chart in view.
 func (b *board) alertCharts(charts ...*panel) {
 	b.line(6, charts[:2]...)

@@ -61,11 +61,11 @@ Check the bot itself, its latest release, and the services that every chat depen
 	}
 }
 
-func TestWhyExaminesEveryKPIThatAReportTests(t *testing.T) {
+func TestEveryKPIThatAReportTestsHasAQuestion(t *testing.T) {
 	for _, m := range collectors.Catalog() {
 		for _, k := range m.KPIs {
 			if _, err := why.Lookup(k.Name); k.Testable() && (len(k.GroupBy) == 0 || k.NoDirection) {
-				require.NoError(t, err)
+				require.NoError(t, err, "add the KPI to why/questions.go")
 			}
 		}
 	}
