@@ -27,7 +27,8 @@ func newCountersProxy(t *testing.T, old, to promServer) string {
 	known, _, _, err := old.api(t).LabelValues(t.Context(), model.MetricNameLabel, nil, time.Time{}, time.Time{})
 	require.NoError(t, err)
 	isNewCounter := func(name string) bool {
-		return strings.HasSuffix(name, "_total") && !slices.Contains(known, model.LabelValue(name))
+		accumulates := strings.HasSuffix(name, "_total") || name == "bot_feedback_ratings" // a gauge, because ratings can change
+		return accumulates && !slices.Contains(known, model.LabelValue(name))
 	}
 	target, err := url.Parse(to.URL())
 	require.NoError(t, err)
