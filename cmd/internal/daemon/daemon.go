@@ -116,9 +116,11 @@ func (d *daemon) run(ctx context.Context) (err error) {
 	}
 
 	fill := d.configurePages(eng, store)
-	server := d.startWebServer(ctx, background, eng)
+	health := combinedHealth{eng, d.broker}
+	server, listening := d.startWebServer(ctx, background, health)
 	d.manageStreamLimits(ctx, background, nc, eng) // before the receiver, whose events would not be in the checkpoint
 	d.startReceiver(ctx, background, source, eng)
+	background.Go(func() { notifySystemd(ctx, listening, health, log) })
 	d.catchUpHistory(ctx, background, fill, eng)
 	d.warnAboutSharedTickSubject()
 	background.Go(func() { d.publishTicks(ctx, source, eng) })

@@ -47,12 +47,11 @@ func (d *daemon) configurePages(eng *engine.Engine, store engine.Store) (fill *h
 	return fill
 }
 
-// startWebServer serves /metrics and the other pages, and notifies systemd once the server accepts connections.
-func (d *daemon) startWebServer(ctx context.Context, background *tasks, eng *engine.Engine) *http.Server {
+// startWebServer serves /metrics and the other pages. The channel is closed once the server accepts connections.
+func (d *daemon) startWebServer(ctx context.Context, background *tasks, eng web.Engine) (*http.Server, <-chan struct{}) {
 	log := d.log.Logger
-	combined := combinedHealth{eng, d.broker}
-	server := web.NewServer(web.Handler(combined, d.webOptions), log)
-	listening := make(chan struct{}) // closed once the web server accepts connections
+	server := web.NewServer(web.Handler(eng, d.webOptions), log)
+	listening := make(chan struct{})
 	markListening := sync.OnceFunc(func() { close(listening) })
 	server.BaseContext = func(net.Listener) context.Context {
 		markListening()
@@ -70,14 +69,13 @@ func (d *daemon) startWebServer(ctx context.Context, background *tasks, eng *eng
 			background.fail(fmt.Errorf("web server failed: %w", err))
 		}
 	})
-	background.Go(func() { notifySystemd(ctx, listening, combined, log) })
 	if reporter := d.webOptions.Report; reporter != nil {
 		background.Go(func() {
 			<-ctx.Done()
 			reporter.Close()
 		})
 	}
-	return server
+	return server, listening
 }
 
 func stopWebServer(server *http.Server) {
