@@ -364,7 +364,7 @@ bench: $(TOOLS)/nats-server ## Measure speed, freshness, scrapes and memory
 	$(GO) test -run '^$$' -bench ReportPage -benchtime 3x -timeout 30m ./deploy/deploytest
 	$(GO) test -run '^$$' -bench 'HistoryReport|Recording|Baselines' -benchtime 10x -timeout 60m ./exporter/report
 	$(GO) test -run '^$$' -bench BaselineSnapshot ./collectors
-	$(GO) test -run '^$$' -bench LargeChatLog -benchtime 1x -timeout 30m ./cmd/bot-exporter
+	$(GO) test -run '^$$' -bench 'LargeChatLog|LastHour' -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench WhyOnLargeStream -benchtime 1x -timeout 30m ./cmd/bot-exporter
 	$(GO) test -run '^$$' -bench 'Scrape$$/^100000$$' ./exporter/web
 	$(GO) test -run '^$$' -bench Encoders ./exporter/expose

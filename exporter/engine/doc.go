@@ -1,6 +1,5 @@
-// Package engine reads messages from a stream, applies them to the KPI
-// state, and saves the state and the stream position in checkpoints. It contains no HTTP handling
-// and no KPI rules.
+// Package engine reads messages from a stream, applies them to the KPI state, and saves the state
+// and the stream position in checkpoints. It contains no HTTP handling and no KPI rules.
 //
 // A [stream.Source], implemented by package jetstream, delivers messages in batches. One goroutine
 // decodes the next batch while another passes the events of the current batch to

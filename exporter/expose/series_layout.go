@@ -6,8 +6,8 @@
 // and its sort order. A [Snapshot] holds the values at one moment in flat slices. Responses are
 // streamed from the two to any number of concurrent writers, and are never buffered in full.
 //
-// The package has its own encoders, because they need about a fifteenth of the time that the Prometheus client library
-// needs, which builds a protobuf message for every series in every scrape. BenchmarkEncoders compares them with promhttp,
+// The package has its own encoders, because they are an order of magnitude faster than the Prometheus client library,
+// which builds a protobuf message for every series in every scrape. BenchmarkEncoders compares them with promhttp,
 // and TestRenderingEqualsLibrary checks that they produce the same bytes.
 package expose
 

@@ -38,7 +38,7 @@ func forEachSize(b *testing.B, run func(*testing.B, *simulate.Simulator)) {
 }
 
 // BenchmarkHistoryReport renders all formats, as /report does, from two years of history. Simulating these
-// 22 million chats takes several minutes.
+// 22 million chats takes a quarter of an hour or more.
 func BenchmarkHistoryReport(b *testing.B) { forEachSize(b, benchmarkHistoryReport) }
 
 func benchmarkHistoryReport(b *testing.B, sim *simulate.Simulator) {

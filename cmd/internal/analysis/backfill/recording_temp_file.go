@@ -208,7 +208,7 @@ func (rec *Recording) readWindow(i int, win *Window) (*Window, error) {
 	return win, in.err
 }
 
-// readSeries loads the values that the metric's series have in window win. After Recording.Reconcile,
+// readSeries loads the values that the metric's series have in win. After Recording.Reconcile,
 // it also drops the values from each series' cutoff time on (join.end), and shifts the rest to
 // match Prometheus (join.offsets).
 func (fam *Family) readSeries(in *changeReader, win *Window) {

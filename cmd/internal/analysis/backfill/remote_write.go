@@ -176,7 +176,7 @@ var metadataTypes = map[metric.Type]writev2.Metadata_MetricType{
 	metric.TypeHistogram: writev2.Metadata_METRIC_TYPE_HISTOGRAM,
 }
 
-// add appends all samples that a series has in window win.
+// add appends all samples that a series has in win.
 func (r *request) add(win *Window, fam *Family, series int, target []Label, native bool) {
 	changes := fam.changesOf(series)
 	common := labelsOf(fam.Def, fam.labels[series], target)
