@@ -37,12 +37,11 @@ func forEachSize(b *testing.B, run func(*testing.B, *simulate.Simulator)) {
 	}
 }
 
-// BenchmarkHistoryReport renders all formats, as /report does, from two years of history. Simulating these
-// 22 million chats takes a quarter of an hour or more.
+// BenchmarkHistoryReport renders all formats, as /report does, from ten weeks of history, which take minutes to simulate.
 func BenchmarkHistoryReport(b *testing.B) { forEachSize(b, benchmarkHistoryReport) }
 
 func benchmarkHistoryReport(b *testing.B, sim *simulate.Simulator) {
-	cfg, now := collectors.Defaults(), time.Date(2027, 1, 4, 15, 7, 0, 0, time.UTC)
+	cfg, now := collectors.Defaults(), time.Date(2025, 3, 3, 15, 7, 0, 0, time.UTC)
 	set := collectors.New(cfg)
 	recorder, size := history.NewRecorder(set, time.UTC), 0
 	h := &HistorySource{Settings: cfg.Session}
@@ -64,7 +63,7 @@ func benchmarkHistoryReport(b *testing.B, sim *simulate.Simulator) {
 	series := metric.Samples(set.Families())
 	set, recorder, sim = nil, nil, nil //nolint:wastedassign // the state must not slow down the garbage collector
 	for _, c := range []struct{ name, from, to string }{
-		{"today", "today", ""}, {"week", "", ""}, {"month", "now-1M/M", "now-1M/M"}, {"year", "2026-01", "2026-12"},
+		{"today", "today", ""}, {"week", "", ""}, {"month", "now-1M/M", "now-1M/M"},
 	} {
 		b.Run(c.name, func(b *testing.B) {
 			o := Options{Period: periodOf(b, c.from, c.to, now)}.Charted()
