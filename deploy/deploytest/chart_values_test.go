@@ -215,7 +215,7 @@ func TestChartAllowsEgressToNATS(t *testing.T) {
 
 // "helm upgrade --reuse-values" uses the previous chart's values.yaml instead of the new chart's.
 func TestChartAcceptsReusedValuesOfReleases(t *testing.T) {
-	want := proctest.Run(t, helm(t, chart, ""))
+	want := proctest.Run(t, helm(t, chart, "checkpointInterval: 30s")) // the default up to 0.6.0
 	for _, release := range proctest.Releases() {
 		t.Run(release, func(t *testing.T) {
 			old, dir := releasedDeployDir(t, release), t.TempDir()
