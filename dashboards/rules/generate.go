@@ -144,11 +144,9 @@ func Generate(cfg Config) (map[string][]byte, error) {
 	// The optional groups come last, because the Helm chart omits them by cutting off the end of the
 	// PrometheusRule. Their file is written even if it is empty, so that it replaces an older copy.
 	add("recorded", optionalGroups(cfg, list))
-	objects, err := operatorObjects(cfg, all)
-	if err != nil {
+	if err := w.writeOperatorFile(cfg, all); err != nil {
 		return nil, fmt.Errorf("failed to generate %s: %w", operatorFile, err)
 	}
-	w.yaml(operatorFile, fmt.Sprintf(generatedHeader, "../prometheus/"), objects...)
 	w.yaml(grafanaFile, fmt.Sprintf(generatedHeader, "../../../prometheus/"), grafanaProvisioning(cfg, alerts))
 	documentedAlerts, err := documentedRules(cfg)
 	if err != nil {

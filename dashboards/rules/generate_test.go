@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"fmt"
 	"maps"
+	"os/exec"
 	"slices"
 	"strings"
 	"testing"
@@ -39,7 +40,8 @@ func TestManyOverridesAreSplitIntoObjectsThatTheOperatorAccepts(t *testing.T) {
 	files, err := Generate(cfg)
 	require.NoError(t, err)
 	var names []any
-	for text := range bytes.SplitSeq(files[operatorFile], []byte("\n---\n")) {
+	objects, _, _ := bytes.Cut(files[operatorFile], []byte("\n---\napiVersion: v1\nkind: List\nitems: []\n"))
+	for text := range bytes.SplitSeq(objects, []byte("\n---\n")) {
 		var object struct{ Metadata, Spec map[string]any }
 		require.NoError(t, yaml.Unmarshal(text, &object))
 		spec, err := kubernetes.Marshal(object.Spec)
@@ -55,5 +57,16 @@ func TestManyOverridesAreSplitIntoObjectsThatTheOperatorAccepts(t *testing.T) {
 			rules += bytes.Count(text, []byte(" expr: "))
 		}
 	}
-	require.Equal(t, rules, bytes.Count(files[operatorFile], []byte(" expr: ")))
+	require.Equal(t, rules, bytes.Count(objects, []byte(" expr: ")))
+
+	forAmazon := exec.Command("sed", "1,/^spec:/d; s/^  //")
+	forAmazon.Stdin = bytes.NewReader(files[operatorFile])
+	plain, err := forAmazon.Output()
+	require.NoError(t, err)
+	var extracted ruleFile
+	require.NoError(t, yaml.Unmarshal(plain, &extracted))
+	for _, g := range extracted.Groups {
+		rules -= len(g.Rules)
+	}
+	require.Zero(t, rules, "rules are missing from the extracted file")
 }

@@ -1,13 +1,17 @@
 package deploytest
 
 import (
+	"fmt"
 	"os/exec"
 	"path/filepath"
+	"strings"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/dashboards"
+	"github.com/bot-exporter/bot-exporter/dashboards/rules"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -38,6 +42,18 @@ func TestClusterAcceptsChartAndManifests(t *testing.T) {
 	})
 	t.Run("maintenance pod", func(t *testing.T) {
 		c.apply(t, c.namespace(t), "--filename="+deploy+"/kubernetes/maintenance-pod.yaml")
+	})
+	t.Run("rules in several objects", func(t *testing.T) {
+		settings := "rules:\n  overrides:\n"
+		for i := range 30 {
+			settings += fmt.Sprintf("  - {bot: b%d, alerts: {BotHandoverRateHigh: {severity: critical}}}\n", i)
+		}
+		cfg, _, err := dashboards.Load(strings.NewReader(settings))
+		require.NoError(t, err)
+		files, err := rules.Generate(cfg.Rules)
+		require.NoError(t, err)
+		require.NotEmpty(t, rules.SizeWarnings(files))
+		c.apply(t, c.namespace(t), "--server-side", filename(t, string(files["kubernetes/prometheusrule.yaml"])))
 	})
 	t.Run("kustomize", func(t *testing.T) {
 		built := func(dir string) string {
