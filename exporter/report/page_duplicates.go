@@ -13,7 +13,7 @@ func (b *pageBuilder) isDuplicateKPI(row *Row) bool {
 	switch row.KPI {
 	case collectors.FirstTimeUsers.Name: // equals "New users", unless that KPI covers a rolling window
 		return !b.showsRollingUsers()
-	case collectors.ThumbsUp.Name, collectors.ThumbsDown.Name: // Feedback has the totals, and a table has the thumbs of each agent.
+	case "Thumbs up", "Thumbs down": // Feedback has the totals, and a table has the thumbs of each agent.
 		return true
 	default:
 		return false

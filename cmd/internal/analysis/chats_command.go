@@ -13,7 +13,6 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/cli"
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
@@ -33,7 +32,8 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		Envars:       []string{"events", "from", "to", "bot", "channel", "format", "output"},
 	})
 	feedbackFlag := cmd.Flag("feedback", "Include only closed chats with this mix of thumbs up and thumbs down: "+
-		strings.Join(feedbackTypes, ", ")+". Separate several types with commas or repeat the flag.").PlaceHolder("TYPE").NoEnvar().Strings()
+		strings.Join(report.FeedbackTypes, ", ")+". Separate several types with commas or repeat the flag.").
+		PlaceHolder("TYPE").NoEnvar().Strings()
 	return cmd.FullCommand(), func(ctx context.Context, std cli.Stdio) (int, error) {
 		feedback, err := parseFeedback(*feedbackFlag)
 		if err != nil {
@@ -93,8 +93,6 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 	}
 }
 
-var feedbackTypes = collectors.ChatsFeedback.Label("mix").Values
-
 // parseFeedback parses the values of --feedback. It also accepts the names that a report shows, such as "only positive".
 func parseFeedback(values []string) (types []string, err error) {
 	if len(values) == 0 {
@@ -103,8 +101,9 @@ func parseFeedback(values []string) (types []string, err error) {
 	underscores := strings.NewReplacer(" ", "_", "-", "_")
 	for _, value := range cli.SplitList(values) {
 		name := underscores.Replace(strings.ToLower(value))
-		if !slices.Contains(feedbackTypes, name) {
-			return nil, fmt.Errorf("invalid --feedback=%q: expected one or more of these types: %s", value, strings.Join(feedbackTypes, ", "))
+		if !slices.Contains(report.FeedbackTypes, name) {
+			return nil, fmt.Errorf("invalid --feedback=%q: expected one or more of these types: %s",
+				value, strings.Join(report.FeedbackTypes, ", "))
 		}
 		types = append(types, name)
 	}
