@@ -33,7 +33,7 @@ func (sel selection) csatLow(s Score) {
 		Description: "In the last {window:words}, users of " + botChannelText + " gave an average rating of " +
 			`{{ $value | printf "%.2f" }} out of 5 in customer satisfaction (CSAT) surveys.`,
 		Meaning: "The average rating in customer satisfaction (CSAT) surveys is low.",
-		Threshold: "the average CSAT rating in the last {window} is below {below}, and then until it is clearly above that. " +
+		Threshold: "the average CSAT rating in the last {window} is below {below}, and keeps firing until it is clearly above that. " +
 			"The period must have at least {min_count} ratings",
 	})
 }

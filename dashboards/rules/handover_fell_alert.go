@@ -42,7 +42,7 @@ func (f fallAlert) add(sel selection, s ShareDrop) {
 		Summary: botChannelPrefix + `only {{ $value | printf "%.0f" }} recent chats had a handover, far fewer than usual.`,
 		Meaning: "Users ask for a human agent far less often than usual. The handover feature may be broken.",
 		Threshold: "the chat handover rate is clearly below {factor:percent} of its usual value for longer than a change of the clocks " +
-			"can explain, and then until it is above half of that value",
+			"can explain, and keeps firing until it is above half of that value",
 	}
 	a.facts, a.linkStart = facts{botChannelPrefix, "chats had a handover"}.templates(c, comparison.lowWindows)
 	c.addLearned(a)

@@ -133,7 +133,7 @@ func (r thresholdRule) add() {
 	a.Stateful = starts.Or(continues).Aggregate("group", r.subject()...)
 	a.records = slices.Concat(records, []rule{r.forAllBots().recordUpperBound()})
 	a.Threshold = fmt.Sprintf("the %s among at least {min_count} %s in the last %s is above {above:percent}%s, "+
-		"and then until it %s", r.alert.rate, r.alert.wholes, strings.Join(windows, " or "), exceptionText, end)
+		"and keeps firing until it %s", r.alert.rate, r.alert.wholes, strings.Join(windows, " or "), exceptionText, end)
 	r.addAlert(a)
 }
 

@@ -114,7 +114,7 @@ func (t trafficAlert) add(w Duration, expected promql.Expr, usual, threshold str
 		facts:       botChannelPrefix + "no user messages for " + w.amount() + " or more{{ if gt $value 1.0 }}, although " + usual + "{{ end }}.",
 		Description: "Either users cannot reach " + botChannelText + ", or its events are not reaching the exporter.",
 		Meaning:     "The bot receives no user messages at a time when it usually receives some.",
-		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some, and then until they return, "+
+		Threshold: fmt.Sprintf("there were no user messages for %s at a time that usually has some, and keeps firing until they return, "+
 			"for up to 7d. %s", w, threshold),
 	})
 }

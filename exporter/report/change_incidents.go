@@ -46,7 +46,7 @@ func (t *timeline) worstIncident(s *kpiSeries) (worst incident) {
 	return worst
 }
 
-// usual returns what an incident with the given first step is compared with: the previous period, or else the earlier steps.
+// usual returns the baseline for an incident with the given first step: the previous period, or else the earlier steps.
 func (s *incidentSearch) usual(first int) observation {
 	if s.before.cases > 0 {
 		return s.before

@@ -7,7 +7,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
-// observation holds what was counted for a KPI in some time. The zero value means that there is no data.
+// observation holds the totals of a KPI in a time span. The zero value means that there is no data.
 type observation struct {
 	sum   float64 // the KPI's numerator
 	cases float64 // the KPI's denominator; for a count, the same as days

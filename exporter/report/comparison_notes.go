@@ -9,7 +9,7 @@ import (
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
-// previousPeriodRows returns the row of CSV and JSON that names the previous period, or nil if there are no previous values. Like a
+// previousPeriodRows returns the row of CSV and JSON that specifies the previous period, or nil if there are no previous values. Like a
 // warning, the row has the first date of the period, and no bot or channel.
 func (b *builder) previousPeriodRows() []Row {
 	if !b.isCompared() {

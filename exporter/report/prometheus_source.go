@@ -112,7 +112,7 @@ func (p *Prometheus) Read(ctx context.Context, q *Query) (*Result, error) {
 		"data with \"bot-exporter backfill\"")
 }
 
-// details adds what only a detailed report shows to the given Result, which must already have the alerts.
+// details adds the data of a detailed report to the given Result, which must already have the alerts.
 func (p *Prometheus) details(ctx context.Context, plan mergePlan, q *Query, result *Result) error {
 	if !result.copyTableValues(q) {
 		if err := p.queryAll(ctx, plan, q.Tables, result.Tables); err != nil {

@@ -30,7 +30,7 @@ const (
 	maxPageRequests   = 256 // concurrent requests to each cached page
 )
 
-// Engine is the subset of *exporter.Engine that the handlers use. The methods are documented there.
+// Engine is the subset of *engine.Engine that the handlers use. The methods are documented there.
 type Engine interface {
 	Read(f func(*collectors.Set)) engine.Status
 	RecordScrape(at stream.Position)

@@ -283,7 +283,7 @@ groups:
           and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
         labels:
           kpi: fallback
-      # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is certainly below 15% or has stayed below the threshold for 7d.
+      # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and keeps firing until it is certainly below 15% or has stayed below the threshold for 7d.
       - alert: BotFallbackRateHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel) (
@@ -518,7 +518,7 @@ groups:
           and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
         labels:
           kpi: abandonment
-      # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
+      # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until it is certainly below 22.5% or has stayed below the threshold for 7d.
       - alert: BotChatsAbandoned
         expr: |-
           group by (cluster, namespace, job, bot, channel) (

@@ -227,7 +227,7 @@ groups:
           and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
         labels:
           kpi: negative_feedback
-      # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is certainly below 30% or has stayed below the threshold for 7d.
+      # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and keeps firing until it is certainly below 30% or has stayed below the threshold for 7d.
       - alert: BotNegativeFeedbackHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel) (

@@ -233,7 +233,7 @@ groups:
           and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
         labels:
           kpi: handover
-      # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
+      # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and keeps firing until it is certainly below 22.5% or has stayed below the threshold for 7d.
       - alert: BotHandoverRateHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel) (
@@ -324,7 +324,7 @@ groups:
         labels:
           alertname: BotHandoverFell
           kpi: handover
-      # Fires if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and then until it is above half of that value.
+      # Fires if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and keeps firing until it is above half of that value.
       - alert: BotHandoverFell
         expr: |-
           group by (cluster, namespace, job, bot, channel) (

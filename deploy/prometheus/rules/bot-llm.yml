@@ -221,7 +221,7 @@ groups:
           and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
         labels:
           kpi: llm_errors
-      # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is certainly below 7.5% or has stayed below the threshold for 7d.
+      # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until it is certainly below 7.5% or has stayed below the threshold for 7d.
       - alert: BotModelErrorsHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel) (

@@ -3,7 +3,7 @@ groups:
   - name: bot-satisfaction.alerts
     interval: 1m
     rules:
-      # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
+      # Fires if the average CSAT rating in the last 7d is below 3.5, and keeps firing until it is clearly above that.
       - alert: BotCSATLow
         expr: |-
           sum by (cluster, namespace, job, bot, channel) (increase(bot_csat_score_sum[7d]))

@@ -196,7 +196,7 @@ groups:
           and on (cluster, namespace, job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
         labels:
           kpi: tool_errors
-      # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is certainly below 15% or has stayed below the threshold for 7d.
+      # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until it is certainly below 15% or has stayed below the threshold for 7d.
       - alert: BotToolErrorsHigh
         expr: |-
           group by (cluster, namespace, job, bot, channel, tool) (

@@ -3,7 +3,7 @@ groups:
   - name: bot-traffic.alerts
     interval: 1m
     rules:
-      # Fires if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d.
+      # Fires if there were no user messages for 8m at a time that usually has some, and keeps firing until they return, for up to 7d.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -50,7 +50,7 @@ groups:
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-      # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
+      # Fires if there were no user messages for 50m at a time that usually has some, and keeps firing until they return, for up to 7d.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -97,7 +97,7 @@ groups:
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-      # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
+      # Fires if there were no user messages for 3h at a time that usually has some, and keeps firing until they return, for up to 7d.
       - alert: BotTrafficStopped
         expr: |-
           (
@@ -139,7 +139,7 @@ groups:
           description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
           runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
           summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-      # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
+      # Fires if there were no user messages for 3d at a time that usually has some, and keeps firing until they return, for up to 7d.
       - alert: BotTrafficStopped
         expr: |-
           count_over_time(

@@ -240,7 +240,7 @@ spec:
             and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="handover",alertname="BotHandoverRateHigh",baseline="fixed"} > 0.9
           labels:
             kpi: handover
-        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
+        # Fires if the chat handover rate among at least 50 chats in the last 1h or 1d is above 30%, unless the bot reaches 24% on ordinary days, and keeps firing until it is certainly below 22.5% or has stayed below the threshold for 7d.
         - alert: BotHandoverRateHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -331,7 +331,7 @@ spec:
           labels:
             alertname: BotHandoverFell
             kpi: handover
-        # Fires if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and then until it is above half of that value.
+        # Fires if the chat handover rate is clearly below 33% of its usual value for longer than a change of the clocks can explain, and keeps firing until it is above half of that value.
         - alert: BotHandoverFell
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -708,7 +708,7 @@ spec:
             and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="fallback",alertname="BotFallbackRateHigh",baseline="fixed"} > 0.9
           labels:
             kpi: fallback
-        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and then until it is certainly below 15% or has stayed below the threshold for 7d.
+        # Fires if the fallback rate among at least 100 bot messages in the last 1h is above 20%, unless very few chats cause it, and keeps firing until it is certainly below 15% or has stayed below the threshold for 7d.
         - alert: BotFallbackRateHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -943,7 +943,7 @@ spec:
             and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="abandonment",alertname="BotChatsAbandoned",baseline="fixed"} > 0.9
           labels:
             kpi: abandonment
-        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and then until it is certainly below 22.5% or has stayed below the threshold for 7d.
+        # Fires if the abandonment rate among at least 60 engaged chats in the last 6h is above 30%, and keeps firing until it is certainly below 22.5% or has stayed below the threshold for 7d.
         - alert: BotChatsAbandoned
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -1386,7 +1386,7 @@ spec:
             and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="negative_feedback",alertname="BotNegativeFeedbackHigh",baseline="fixed"} > 0.9
           labels:
             kpi: negative_feedback
-        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and then until it is certainly below 30% or has stayed below the threshold for 7d.
+        # Fires if the negative feedback rate among at least 100 feedback ratings in the last 1d is above 40%, unless very few chats cause it, and keeps firing until it is certainly below 30% or has stayed below the threshold for 7d.
         - alert: BotNegativeFeedbackHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -1412,7 +1412,7 @@ spec:
     - name: bot-satisfaction.alerts
       interval: 1m
       rules:
-        # Fires if the average CSAT rating in the last 7d is below 3.5, and then until it is clearly above that.
+        # Fires if the average CSAT rating in the last 7d is below 3.5, and keeps firing until it is clearly above that.
         - alert: BotCSATLow
           expr: |-
             sum by (cluster, namespace, job, bot, channel) (max without (instance, pod) (increase(bot_csat_score_sum[7d])))
@@ -1673,7 +1673,7 @@ spec:
     - name: bot-traffic.alerts
       interval: 1m
       rules:
-        # Fires if there were no user messages for 8m at a time that usually has some, and then until they return, for up to 7d.
+        # Fires if there were no user messages for 8m at a time that usually has some, and keeps firing until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1720,7 +1720,7 @@ spec:
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 8 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-        # Fires if there were no user messages for 50m at a time that usually has some, and then until they return, for up to 7d.
+        # Fires if there were no user messages for 50m at a time that usually has some, and keeps firing until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1767,7 +1767,7 @@ spec:
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 50 minutes or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-        # Fires if there were no user messages for 3h at a time that usually has some, and then until they return, for up to 7d.
+        # Fires if there were no user messages for 3h at a time that usually has some, and keeps firing until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
             (
@@ -1809,7 +1809,7 @@ spec:
             description: 'Either users cannot reach bot {{ $labels.bot }} on {{ $labels.channel }}, or its events are not reaching the exporter.{{ with index $labels "cluster" }} The cluster is {{ . }}.{{ end }}{{ with index $labels "namespace" }} The namespace is {{ . }}.{{ end }} To find out what the affected chats have in common, run: bot-exporter why BotTrafficStopped{{ if match "^[A-Za-z0-9._-]+$" $labels.bot }} --bot={{ $labels.bot }}{{ end }}{{ if match "^[A-Za-z0-9._-]+$" $labels.channel }} --channel={{ $labels.channel }}{{ end }} --to={{ with query "vector(time())" }}{{ (. | first | value | toTime).Format "2006-01-02T15:04:05Z" }}{{ end }}'
             runbook_url: https://github.com/bot-exporter/bot-exporter/blob/main/deploy/runbooks/BotTrafficStopped.md
             summary: 'Bot {{ $labels.bot }} on {{ $labels.channel }}: no user messages for 3 hours or more{{ if gt $value 1.0 }}, although it usually gets at least {{ $value | printf "%.0f" }} per hour at this time{{ end }}.'
-        # Fires if there were no user messages for 3d at a time that usually has some, and then until they return, for up to 7d.
+        # Fires if there were no user messages for 3d at a time that usually has some, and keeps firing until they return, for up to 7d.
         - alert: BotTrafficStopped
           expr: |-
             count_over_time(
@@ -2073,7 +2073,7 @@ spec:
             and on (cluster, namespace, job, bot, channel, window) window:bot_alert:fired_ratio{kpi="llm_errors",alertname="BotModelErrorsHigh",baseline="fixed"} > 0.9
           labels:
             kpi: llm_errors
-        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and then until it is certainly below 7.5% or has stayed below the threshold for 7d.
+        # Fires if the LLM error rate among at least 50 LLM calls in the last 15m or 6h is above 10%, and keeps firing until it is certainly below 7.5% or has stayed below the threshold for 7d.
         - alert: BotModelErrorsHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel) (
@@ -2324,7 +2324,7 @@ spec:
             and on (cluster, namespace, job, bot, channel, tool, window) window:bot_alert:fired_ratio{kpi="tool_errors",alertname="BotToolErrorsHigh",baseline="fixed"} > 0.9
           labels:
             kpi: tool_errors
-        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and then until it is certainly below 15% or has stayed below the threshold for 7d.
+        # Fires if the tool error rate among at least 40 calls to the tool in the last 1h is above 20%, and keeps firing until it is certainly below 15% or has stayed below the threshold for 7d.
         - alert: BotToolErrorsHigh
           expr: |-
             group by (cluster, namespace, job, bot, channel, tool) (
