@@ -31,7 +31,7 @@ func TestOnlyDashboardsWithAlertsListThem(t *testing.T) {
 			}
 		}
 		if slices.Contains(linked, d.UID) {
-			assert.Equal(t, status, found, d.UID)
+			assert.Equal(t, status, found, "%s has alerts, so it must call statusLine", d.UID)
 		} else {
 			assert.Empty(t, found, d.UID)
 		}

@@ -201,7 +201,8 @@ func TestEveryReportedNumberIsShown(t *testing.T) {
 		for _, k := range m.KPIs {
 			expr, err := scope.KPI(k, promql.Range, "", k.GroupBy...).PromQL()
 			require.NoError(t, err)
-			assert.NotEqual(t, slices.Contains(hidden, k.Name), strings.Contains(panels.String(), plain.ReplaceAllString(expr, "")), "%s: %s: %s", m.Title, k.Name, expr)
+			assert.NotEqual(t, slices.Contains(hidden, k.Name), strings.Contains(panels.String(), plain.ReplaceAllString(expr, "")),
+				"%s: %s must be either in a panel or in shownDifferently: %s", m.Title, k.Name, expr)
 		}
 	}
 }

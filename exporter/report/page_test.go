@@ -16,6 +16,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/bot-exporter/bot-exporter/collectors"
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/golden"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
 
@@ -237,18 +238,13 @@ func TestEachTableHasAtMostOneColumnOfBars(t *testing.T) {
 }
 
 func TestSectionChartsItsMainKPI(t *testing.T) {
-	charts := map[string]string{}
+	var charts strings.Builder
 	for _, s := range simulatedPage(t).page(nil).Sections {
 		if s.Chart != nil {
-			charts[s.Title] = s.Chart.Title
+			fmt.Fprintf(&charts, "%s: %s\n", s.Title, s.Chart.Title)
 		}
 	}
-	for module, want := range map[string]string{
-		"Messages": "Messages", "Agents and workflows": "Run success rate",
-		"Feedback": "Positive feedback rate", "User satisfaction": "", "Tools": "Tool error rate",
-	} {
-		assert.Equal(t, want, charts[module], module)
-	}
+	golden.File(t, "testdata/section_charts.txt", charts.String())
 }
 
 func TestUsersWithoutValuesForEachStepGetNoChart(t *testing.T) {
