@@ -50,7 +50,8 @@ var (
 )
 
 func baselineCounter(name, help string) *metric.Def {
-	return metric.Counter(name, help, BaselineKPI, Tool.OrNone(), Segment.OrNone(), metric.EnumLabel[session.Outcome]("outcome"))
+	outcome := metric.OneOf("outcome", session.Escalated.String(), session.Abandoned.String())
+	return metric.Counter(name, help, BaselineKPI, Tool.OrNone(), Segment.OrNone(), outcome)
 }
 
 // IsBaseline reports whether d is one of the [BaselineMetrics].

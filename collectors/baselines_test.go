@@ -78,14 +78,19 @@ func inSegment(name string) event.Event { return event.Event{Kind: event.Message
 
 func TestBaselinesAreDeclaredConsistently(t *testing.T) {
 	cappedKinds := map[event.Kind]bool{}
+	var outcomes []string
 	for _, l := range New(Defaults()).profiles.learners {
 		require.Contains(t, BaselineKPI.Values, l.Name)
+		if l.outcome != "" {
+			outcomes = append(outcomes, l.outcome)
+		}
 		if l.capped {
 			require.Len(t, l.kinds, 1, "failures are counted by event kind")
 			require.False(t, cappedKinds[l.kinds[0]], "%s shares its failures with another baseline", l.Name)
 			cappedKinds[l.kinds[0]] = true
 		}
 	}
+	require.ElementsMatch(t, outcomes, BaselineObserved.Label("outcome").Values)
 }
 
 func TestBaselineSeriesAppearTogetherAtZero(t *testing.T) {
