@@ -94,7 +94,8 @@ func TestChatLogReportsOnlySupportedKPIs(t *testing.T) {
 	}
 	require.Equal(t, []string{"Unique users", "First-time users", "Messages", "User messages", "Bot messages", "Chats",
 		"User messages per chat", "Containment rate", "Abandonment rate", "Returning rate", "New users", "Returning users",
-		"Distinct users (seen before)", "Return visits", "Messages by weekday", "Messages by hour of the day"}, known)
+		"Distinct users (seen before)", "Return visits", "Messages by weekday", "Messages by hour of the day"}, known,
+		"list a new KPI here if it needs only user and bot messages; otherwise, add its metric to the module's Signals")
 	require.Contains(t, render(t, r.CSV), "Chats,Fallback rate,ratio,,\r\n")
 	require.Contains(t, render(t, r.JSON), `"kpi":"Handover rate of chats","unit":"ratio","value":null`)
 	for _, text := range []string{render(t, r.Table), render(t, r.HTML)} {
