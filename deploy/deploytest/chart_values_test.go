@@ -215,13 +215,14 @@ func TestChartAllowsEgressToNATS(t *testing.T) {
 
 // "helm upgrade --reuse-values" uses the previous chart's values.yaml instead of the new chart's.
 func TestChartAcceptsReusedValuesOfReleases(t *testing.T) {
-	want := proctest.Run(t, helm(t, chart, "checkpointInterval: 30s")) // the default up to 0.6.0
+	interval := regexp.MustCompile(`(?m)^checkpointInterval: .*`) // the only default that has changed
 	for _, release := range proctest.Releases() {
 		t.Run(release, func(t *testing.T) {
 			old, dir := releasedDeployDir(t, release), t.TempDir()
+			values := read(t, old+"/helm/bot-exporter/values.yaml")
 			require.NoError(t, os.CopyFS(dir, os.DirFS(chart)))
-			require.NoError(t, os.WriteFile(dir+"/values.yaml", []byte(read(t, old+"/helm/bot-exporter/values.yaml")), 0o600))
-			assert.Equal(t, want, proctest.Run(t, helm(t, dir, "")))
+			require.NoError(t, os.WriteFile(dir+"/values.yaml", []byte(values), 0o600))
+			assert.Equal(t, proctest.Run(t, helm(t, chart, interval.FindString(values))), proctest.Run(t, helm(t, dir, "")))
 			proctest.Run(t, helm(t, dir, read(t, old+"/deploytest/testdata/everything.yaml")))
 		})
 	}
