@@ -10,10 +10,8 @@ import (
 const (
 	slightlyWorse = 0.5 // for a step in the middle of an incident
 	clearlyWorse  = 2.5 // for a single test, which needs no correction
+	beyondDoubt   = 5   // for a step that is much milder than the rest of its incident
 )
-
-// maxWeeklyFactor limits how much worse the odds can be at the same time of each week. Anything worse is a repeated incident.
-const maxWeeklyFactor = 3
 
 // incident is a range of steps in which a KPI was worse than usual.
 type incident struct {
@@ -27,14 +25,22 @@ type incidentSearch struct {
 	*kpiSeries
 	timeline  *timeline
 	direction float64       // 1 for a rise, and -1 for a fall
-	earlier   []observation // for each step, the sum of the steps before it
+	earlier   []observation // for each step, the sum of the steps before it; without the outliers, if enough cases remain
 }
 
 // worstIncident returns the series' most significant incident, which can be too short to show in the value of the whole period.
 func (t *timeline) worstIncident(s *kpiSeries) (worst incident) {
 	search := incidentSearch{kpiSeries: s, timeline: t, earlier: make([]observation, t.steps+1)}
+	var all, ordinary observation
 	for i := range t.steps {
-		search.earlier[i+1] = search.earlier[i].plus(s.spans[i])
+		all = all.plus(s.spans[i])
+		if !s.hasOutlierIn(t.spans[i]) {
+			ordinary = ordinary.plus(s.spans[i])
+		}
+		search.earlier[i+1] = ordinary
+		if ordinary.cases < collectors.MinSampleSize {
+			search.earlier[i+1] = all
+		}
 	}
 	for _, search.direction = range s.badDirections() {
 		for _, steps := range search.candidates() {
@@ -46,10 +52,10 @@ func (t *timeline) worstIncident(s *kpiSeries) (worst incident) {
 	return worst
 }
 
-// usual returns the baseline for an incident with the given first step: the previous period, or else the earlier steps.
-func (s *incidentSearch) usual(first int) observation {
-	if s.before.cases > 0 {
-		return s.before
+// baseline returns what an incident with the given first step is compared with: the usual value, or else the earlier steps.
+func (s *incidentSearch) baseline(first int) observation {
+	if s.usual.cases > 0 {
+		return s.usual
 	}
 	return s.earlier[first]
 }
@@ -58,24 +64,37 @@ func (s *incidentSearch) usual(first int) observation {
 func (s *incidentSearch) counterpart(step int) observation {
 	t := s.timeline
 	if i := t.counterparts[step]; i >= 0 && s.spans[i].cases > 0 {
-		return s.spans[i]
+		return s.unlessOutlier(i)
 	}
 	if t.step != Day || !isWholeDays(t.spans[step]) {
 		return observation{}
 	}
 	for i := step % 7; i < step; i += 7 {
-		if s.spans[i].cases > 0 {
+		if s.spans[i].cases > 0 && !s.hasOutlierIn(t.spans[i]) {
 			return s.spans[i]
 		}
 	}
 	return observation{}
 }
 
+// unlessOutlier returns the observation of an earlier span. If an incident affected the span, it returns the usual value instead.
+func (s *incidentSearch) unlessOutlier(span int) observation {
+	o := s.spans[span]
+	if s.usual.cases == 0 || !s.hasOutlierIn(s.timeline.spans[span]) {
+		return o
+	}
+	mayBeDailyRhythm := s.isTraffic() || s.factor(o, s.usual) < maxWeeklyFactor
+	if s.timeline.step != Day && mayBeDailyRhythm {
+		return o
+	}
+	return s.usual.scaledTo(o.cases)
+}
+
 // compareStep returns by how much a step of an incident is worse than usual, both as a stabilized difference and in standard
 // deviations. Both are NaN if the step has too little data, as it may have at night.
 func (s *incidentSearch) compareStep(step, first int) (shift, deviations float64) {
 	now := s.spans[step]
-	before := s.usual(first)
+	before := s.baseline(first)
 	size := now.cases
 	if s.isTraffic() {
 		before = s.counterpart(step)
@@ -105,7 +124,8 @@ func (s *incidentSearch) candidates() (list []stepRange) {
 	return list
 }
 
-// trim removes the steps at both ends that are neither clearly worse than usual nor half as bad as the most significant step.
+// trim removes the steps at both ends that may be noise. The milder a step is compared with the most significant step, the more
+// evidence it needs.
 func (s *incidentSearch) trim(steps stepRange) stepRange {
 	var peakShift, peakDeviations float64
 	for i := steps.first; i < steps.end; i++ {
@@ -116,7 +136,9 @@ func (s *incidentSearch) trim(steps stepRange) stepRange {
 	}
 	trimmed := stepRange{first: steps.end - 1}
 	for i := steps.first; i < steps.end; i++ {
-		if shift, deviations := s.compareStep(i, steps.first); deviations >= min(clearlyWorse, peakDeviations) || shift >= peakShift/2 {
+		shift, deviations := s.compareStep(i, steps.first)
+		isClear := shift >= peakShift/4 && deviations >= clearlyWorse
+		if shift >= peakShift/2 || isClear || deviations >= min(beyondDoubt, peakDeviations) {
 			trimmed.first = min(trimmed.first, i)
 			trimmed.end = i + 1
 		}
@@ -126,11 +148,15 @@ func (s *incidentSearch) trim(steps stepRange) stepRange {
 
 // test returns the incident of the given steps. There is none if the KPI is like this every week, such as on each weekend.
 func (s *incidentSearch) test(steps stepRange) incident {
-	found := incident{stepRange: steps, now: sumOf(s.spans[steps.first:steps.end]), before: s.usual(steps.first)}
+	found := incident{stepRange: steps, now: sumOf(s.spans[steps.first:steps.end]), before: s.baseline(steps.first)}
 	if !s.matters(found.now, found.before) {
 		return incident{}
 	}
-	found.deviations = s.direction * s.rise(found.now, found.before)
+	swing := s.swing
+	if s.timeline.lacksSameTimes(s.kpiSeries, steps) {
+		swing = max(swing, rhythmSwing)
+	}
+	found.deviations = s.direction * deviations(s.scale, found.now, found.before, swing)
 	var sameTimes observation
 	for i := steps.first; i < steps.end; i++ {
 		if s.spans[i].cases > 0 {
@@ -147,7 +173,7 @@ func (s *incidentSearch) test(steps stepRange) incident {
 	}
 	// A counterpart with few cases does not differ clearly from anything, so it must also be worse than usual.
 	wasWorse := s.direction*s.rise(sameTimes, found.before) >= slightlyWorse
-	isModerate := math.Abs(s.scale.level(found.now)-s.scale.level(found.before)) < math.Log(maxWeeklyFactor)
+	isModerate := s.factor(found.now, found.before) < maxWeeklyFactor
 	if wasWorse && isModerate && fromSameTimes < clearlyWorse {
 		return incident{}
 	}

@@ -55,7 +55,7 @@ func splitsOf(catalog []*collectors.Module) (list []split) {
 	return list
 }
 
-// maxLocatedSteps limits the memory for the values of all parts in each step. With more steps, only the periods are read.
+// maxLocatedSteps limits the memory for the values of all parts in each step. With more steps, the period is read as a whole.
 const maxLocatedSteps = 64
 
 // partsQuery returns the query for Query.Parts, which has a KPI for each split.
@@ -64,6 +64,9 @@ func (p *plan) partsQuery() *Query {
 	q := &Query{By: []metric.Label{metric.Bot}, Spans: []timetext.TimeRange{b.query.Previous, b.query.Period}}
 	if b.timeline.steps <= maxLocatedSteps {
 		q.Spans = append(q.Spans, b.timeline.spans[:b.timeline.steps]...)
+	}
+	for _, i := range b.timeline.earlier {
+		q.Spans = append(q.Spans, b.timeline.spans[i])
 	}
 	for i := range p.splits {
 		q.KPIs = append(q.KPIs, b.filter.restrict(p.splits[i].KPI))
@@ -75,7 +78,7 @@ func (p *plan) partsQuery() *Query {
 func (r *Report) locateChanges(splits []split, read partReader) error {
 	for i := range r.findings.worse.changes {
 		c := &r.findings.worse.changes[i]
-		span, earlier := r.comparedSpans(c)
+		span, usual := r.comparedSpans(c)
 		for n := range splits {
 			if splits[n].Of != c.KPI || c.bot() == allBots {
 				continue
@@ -84,7 +87,7 @@ func (r *Report) locateChanges(splits []split, read partReader) error {
 			if err != nil {
 				return err
 			}
-			before, err := read(n, c.bot(), earlier)
+			before, err := read.sum(n, c.bot(), usual)
 			if err != nil {
 				return err
 			}
@@ -97,16 +100,21 @@ func (r *Report) locateChanges(splits []split, read partReader) error {
 	return nil
 }
 
-// comparedSpans returns the time of a change, and the time with the usual values.
-func (r *Report) comparedSpans(c *change) (span, earlier timetext.TimeRange) {
+// comparedSpans returns the time of a change, and the times with the usual values.
+func (r *Report) comparedSpans(c *change) (span timetext.TimeRange, usual []timetext.TimeRange) {
 	span = r.Period.TimeRange
 	if c.when != "" {
 		span = r.timeline.spanOf(c.steps)
 	}
-	if c.series.before.cases > 0 {
-		return span, r.Period.Previous(r.Period.TimeRange)
+	previous := r.timeline.previous
+	switch s := c.series; {
+	case s.usual.cases == 0:
+		return span, s.withoutOutliers(timetext.TimeRange{From: r.Period.From, To: span.From})
+	case s.hasOutlierIn(previous):
+		return span, s.withoutOutliers(timetext.TimeRange{From: previous.From, To: r.Period.From})
+	default:
+		return span, []timetext.TimeRange{previous}
 	}
-	return span, timetext.TimeRange{From: r.Period.From, To: span.From}
 }
 
 // A part is named only if its change exceeds the change of all other parts together by both of these margins.

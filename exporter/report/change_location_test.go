@@ -6,7 +6,6 @@ import (
 	"net/url"
 	"slices"
 	"strconv"
-	"strings"
 	"testing"
 	"time"
 
@@ -44,12 +43,7 @@ func editedWeeks(t *testing.T, edit chatEditor) (source *Events) {
 
 // from11To13 applies a fault to some chats from 11 to 13 March.
 func from11To13(isAffected func(chat int) bool, fault func([]event.Event) []event.Event) chatEditor {
-	return func(day, chat int, events []event.Event) []event.Event {
-		if day >= 11 && day <= 13 && isAffected(chat) {
-			return fault(events)
-		}
-		return events
-	}
+	return onDays(isAffected, fault, 11, 12, 13)
 }
 
 func usesOrders(chat int) bool { return chat%4 == 0 }
@@ -107,7 +101,7 @@ func TestChangesAreDatedAndLocated(t *testing.T) {
 				return failTool(events)
 			}
 			return events
-		}, want: []string{"shop: Tool error rate on Wednesday, 11 March 100.0% 14.3% +85.7 pp"}},
+		}, want: []string{"shop: Tool error rate on Wednesday, 11 March 100.0% 0.0% +100.0 pp"}},
 		"all models of a provider": {edit: func(day, chat int, events []event.Event) []event.Event {
 			events[3].Provider, events[3].Model = []string{"p", "q"}[chat%2], strconv.Itoa(chat%4)
 			if day == 11 && chat%2 == 0 {
@@ -124,11 +118,7 @@ func TestChangesAreDatedAndLocated(t *testing.T) {
 			events := editedWeeks(t, c.edit)
 			for _, source := range []Source{events, historyOf(t, events)} {
 				r := mustMake(t, source, Options{Period: parsePeriod(t, cmp.Or(c.from, "2026-03-09"), "2026-03-15")})
-				var got []string
-				for _, line := range linesByTitle(r)["Significantly worse"] {
-					got = append(got, strings.Join(strings.Fields(line), " "))
-				}
-				assert.Equal(t, c.want, got, "%T", source)
+				assert.Equal(t, c.want, findingLines(r), "%T", source)
 			}
 		})
 	}

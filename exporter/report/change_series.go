@@ -16,9 +16,12 @@ type kpiSeries struct {
 	kpi         *collectors.KPI
 	row         Row // for the whole period
 	scale       scale
-	swing       float64 // see deviations
-	now, before observation
+	swing       float64       // see deviations
+	now, before observation   // of the period and of the previous period
 	spans       []observation // for each span of the timeline
+
+	usual    observation          // what the period is compared with; empty if before is empty
+	outliers []timetext.TimeRange // the earlier incidents, oldest first
 }
 
 func (s *kpiSeries) bot() string { return s.row.Group[0] }
@@ -28,6 +31,13 @@ func (s *kpiSeries) isTraffic() bool { return s.kpi.Unit == collectors.UnitCount
 // rise returns by how many standard deviations the KPI has risen.
 func (s *kpiSeries) rise(now, before observation) float64 {
 	return deviations(s.scale, now, before, s.swing)
+}
+
+// withSwing returns a copy of the series that has another swing.
+func (s *kpiSeries) withSwing(swing float64) *kpiSeries {
+	copied := *s
+	copied.swing = swing
+	return &copied
 }
 
 // badDirections returns 1 if a rise is bad, -1 if a fall is bad, and both if either can be bad.
@@ -83,6 +93,10 @@ func (r *Report) allSeries() (list []*kpiSeries) {
 		}
 	}
 	r.timeline.estimateSwings(list)
+	for _, s := range list {
+		r.timeline.findUsual(s)
+	}
+	r.timeline.estimateSwings(list) // Several earlier incidents inflate the first estimate.
 	return list
 }
 
@@ -160,10 +174,12 @@ func (s *kpiSeries) shown(o observation) float64 {
 // much as all KPIs of its bot do together.
 func (t *timeline) estimateSwings(list []*kpiSeries) {
 	shiftsOfBot := map[string][]dailyShift{}
-	days := make([]observation, len(t.days))
 	for _, s := range list {
-		for i, span := range t.days {
-			days[i] = s.spans[span]
+		var days []observation
+		for _, span := range t.days {
+			if !s.hasOutlierIn(t.spans[span]) {
+				days = append(days, s.spans[span])
+			}
 		}
 		shifts := dailyShifts(s.scale, days)
 		s.swing = estimateSwing(shifts, 2) // The few days of a small bot often vary more than expected.
@@ -179,5 +195,8 @@ func (t *timeline) estimateSwings(list []*kpiSeries) {
 	}
 	for _, s := range list {
 		s.swing = max(s.swing, swingOfBot[s.bot()])
+		if t.lacksSameTimes(s, stepRange{0, t.steps}) {
+			s.swing = max(s.swing, rhythmSwing)
+		}
 	}
 }

@@ -24,6 +24,11 @@ func (o observation) minus(other observation) observation {
 	return observation{o.sum - other.sum, o.cases - other.cases, o.days - other.days}
 }
 
+// scaledTo returns an observation with the same value and the given number of cases.
+func (o observation) scaledTo(cases float64) observation {
+	return observation{o.value() * cases, cases, o.days}
+}
+
 func sumOf(list []observation) (total observation) {
 	for _, o := range list {
 		total = total.plus(o)
@@ -141,6 +146,7 @@ func deviations(s scale, now, before observation, swing float64) float64 {
 const (
 	minSwing        = 0.09
 	minTrafficSwing = 0.2
+	rhythmSwing     = 0.2 // the minimum for a comparison with other times of the week
 	maxSwing        = 0.5
 	minDailyShifts  = 5
 	swingMargin     = 1.25 // allows for the error of the estimate

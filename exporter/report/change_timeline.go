@@ -16,7 +16,11 @@ type timeline struct {
 	steps int
 	step  Step
 
+	previous    timetext.TimeRange // the previous period
+	earlierStep Step               // the step of earlier
+
 	// These lists hold indexes into spans.
+	earlier      []int // the time from the start of the previous period to the start of the period
 	days         []int // the whole days, oldest first
 	counterparts []int // for each step, the same time of the week before the period; -1 if that is not read
 }
@@ -26,7 +30,15 @@ func newTimeline(p Period, by Step) timeline {
 	var t timeline
 	t.spans, t.step = p.chartSpans(by)
 	t.steps = len(t.spans)
-	earlier := timetext.TimeRange{From: p.Previous(p.TimeRange).From, To: p.From}.Since(epoch)
+	t.previous = p.Previous(p.TimeRange)
+	earlier := timetext.TimeRange{From: t.previous.From, To: p.From}.Since(epoch)
+	t.earlierStep = stepFor(earlier.Length())
+	if p.resolution != 0 && t.earlierStep == fiveMinutes {
+		t.earlierStep = quarterHour
+	}
+	for _, s := range (Period{TimeRange: earlier}).Split(t.earlierStep) {
+		t.earlier = append(t.earlier, t.addEarlier(s))
+	}
 	isEarlier := func(s timetext.TimeRange) bool { return !s.From.Before(earlier.From) && !s.To.After(earlier.To) }
 	for back := maxEarlierDays; back > 0; back-- {
 		day := timetext.TimeRange{From: startOfDate(p.From, 0, -back), To: startOfDate(p.From, 0, 1-back)}
@@ -56,6 +68,22 @@ func (t *timeline) addEarlier(s timetext.TimeRange) int {
 	}
 	t.spans = append(t.spans, s)
 	return len(t.spans) - 1
+}
+
+func (t *timeline) stepIndexes() []int {
+	list := make([]int, t.steps)
+	for i := range list {
+		list[i] = i
+	}
+	return list
+}
+
+// isDay reports whether a step or an element of earlier is a day. The first and the last day can be incomplete.
+func (t *timeline) isDay(span int) bool {
+	if span < t.steps {
+		return t.step == Day
+	}
+	return t.earlierStep == Day
 }
 
 // stepRange is a range of consecutive steps of a timeline, which excludes the step end.

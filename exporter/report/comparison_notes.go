@@ -52,7 +52,7 @@ func (r *Report) unequalPeriodsNote() string {
 func workingDays(s timetext.TimeRange) float64 {
 	days := 0.0
 	for _, part := range (Period{TimeRange: s}).Split(Day) {
-		if weekday := part.From.Weekday(); weekday != time.Saturday && weekday != time.Sunday {
+		if !isWeekend(part.From) {
 			days += part.Length().Seconds() / wholeStep(part.From, Day).Length().Seconds()
 		}
 	}

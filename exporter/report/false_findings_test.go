@@ -37,10 +37,6 @@ type swingingBots struct {
 	fault       func(bot int, kpi string, at time.Time) (factor float64)
 }
 
-func isWeekend(at time.Time) bool {
-	return at.Weekday() == time.Saturday || at.Weekday() == time.Sunday
-}
-
 func byTimeOfWeek(office, night, weekend float64) func(time.Time) float64 {
 	return func(at time.Time) float64 {
 		switch {
@@ -155,17 +151,26 @@ func simulationSettings(t *testing.T) (runs int, random *rand.Rand) {
 func TestUneventfulPeriodsRarelyHaveAFinding(t *testing.T) {
 	testutil.Slow(t)
 	runs, random := simulationSettings(t)
-	periods := [][3]string{{"days", "2026-11-10", "2026-11-10"}, {"weeks", "2026-11-09", "2026-11-15"}, {"months", "2026-11", "2026-11"}}
+	periods := []struct {
+		name, from, to string
+		fault          func(int, string, time.Time) float64
+	}{
+		{"days", "2026-11-10", "2026-11-10", nil},
+		{"weeks", "2026-11-09", "2026-11-15", nil},
+		{"months", "2026-11", "2026-11", nil},
+		{"days after an outage", "2026-11-10", "2026-11-10", outageOn(previousTuesday)},
+		{"weeks after an outage", "2026-11-09", "2026-11-15", outageOn(previousTuesday)},
+	}
 	var reports, allFlagged int
 	for _, swings := range [][2]float64{{0.08, 0.08}, {0.05, 0.3}} {
 		for _, bots := range []int{2, 40} {
 			for _, period := range periods {
 				flagged := 0
 				for range runs {
-					s := chartedReport(t, swingingBots{random: random, bots: bots, swings: swings}, period[1], period[2]).summary()
+					s := chartedReport(t, swingingBots{random: random, bots: bots, swings: swings, fault: period.fault}, period.from, period.to).summary()
 					flagged += min(1, len(s.worse.changes)+len(s.better.changes))
 				}
-				name := fmt.Sprintf("swings %v, %d bots, %s", swings, bots, period[0])
+				name := fmt.Sprintf("swings %v, %d bots, %s", swings, bots, period.name)
 				t.Logf("%s: %.1f%%", name, 100*float64(flagged)/float64(runs))
 				if runs >= 200 { // Fewer reports are meaningful only together.
 					assert.LessOrEqual(t, 100*flagged, 5*runs, name)
@@ -176,6 +181,18 @@ func TestUneventfulPeriodsRarelyHaveAFinding(t *testing.T) {
 		}
 	}
 	assert.LessOrEqual(t, 100*allFlagged, 5*reports)
+}
+
+var previousTuesday = time.Date(2026, 11, 3, 0, 0, 0, 0, time.UTC)
+
+// outageOn returns a fault that multiplies the odds of every KPI of all bots by 100 on one day.
+func outageOn(day time.Time) func(int, string, time.Time) float64 {
+	return func(_ int, _ string, at time.Time) float64 {
+		if at.Truncate(24 * time.Hour).Equal(day) {
+			return 100
+		}
+		return 1
+	}
 }
 
 // The smallest faults show the limits of the test, and need not be listed.
@@ -192,22 +209,25 @@ func TestFaultsOfSwingingBotsAreListed(t *testing.T) {
 		{"Abandonment rate", 1000, 4, 1, 0}, {"Abandonment rate", 1000, 2.3, 3, 0}, {"Abandonment rate", 1000, 2.3, 1, 0},
 		{"Abandonment rate", 1000, 1.3, 7, 0}, {"Abandonment rate", 100, 2.3, 7, 0},
 	} {
-		source := swingingBots{random: random, bots: 2, swings: [2]float64{0.08, 0.08}, chatsPerDay: c.chats}
-		source.fault = func(bot int, kpi string, at time.Time) float64 {
-			if bot == 0 && kpi == c.kpi && at.Day() >= 9 && at.Day() < 9+c.days {
-				return c.factor
+		for _, outage := range []time.Time{{}, previousTuesday} {
+			source := swingingBots{random: random, bots: 2, swings: [2]float64{0.08, 0.08}, chatsPerDay: c.chats}
+			source.fault = func(bot int, kpi string, at time.Time) float64 {
+				if bot == 0 && kpi == c.kpi && at.Day() >= 9 && at.Day() < 9+c.days {
+					return c.factor
+				}
+				return outageOn(outage)(bot, kpi, at)
 			}
-			return 1
-		}
-		listed := 0
-		for range runs {
-			for _, found := range chartedReport(t, source, "2026-11-09", "2026-11-15").summary().worse.changes {
-				if found.bot() == "0" && found.KPI == c.kpi {
-					listed++
+			listed := 0
+			for range runs {
+				for _, found := range chartedReport(t, source, "2026-11-09", "2026-11-15").summary().worse.changes {
+					if found.bot() == "0" && found.KPI == c.kpi {
+						listed++
+					}
 				}
 			}
+			t.Logf("%s × %v for %d days at %v chats a day, earlier outage %t: %d%% listed",
+				c.kpi, c.factor, c.days, c.chats, !outage.IsZero(), 100*listed/runs)
+			assert.GreaterOrEqual(t, 100*listed, c.wantedPercent*runs)
 		}
-		t.Logf("%s × %v for %d days at %v chats a day: %d%% listed", c.kpi, c.factor, c.days, c.chats, 100*listed/runs)
-		assert.GreaterOrEqual(t, 100*listed, c.wantedPercent*runs)
 	}
 }

@@ -48,28 +48,32 @@ func Groupings() []string {
 	return []string{string(Day), string(Week), string(Month), metric.Bot.Name, metric.Channel.Name}
 }
 
+// stepFor returns a step that splits a period of the given length into at most a few dozen spans.
+func stepFor(length time.Duration) Step {
+	switch days := length / (24 * time.Hour); {
+	case days > 12*366:
+		return year
+	case days > 4*366:
+		return quarter
+	case days > 366:
+		return Month
+	case days > 62:
+		return Week
+	case length > 25*time.Hour: // a day has 25 hours when daylight saving time ends
+		return Day
+	case length > 4*time.Hour:
+		return hour
+	default:
+		return fiveMinutes
+	}
+}
+
 // Charted returns a copy of o that shows changes over time as charts instead of as separate rows.
 // If o.By contains a day, week or month, that element moves to ChartStep. Otherwise, Charted picks
 // a step that gives at most a few dozen bars.
 func (o Options) Charted() Options {
 	o.Detailed = true
-	length := o.Period.Length()
-	switch days := length / (24 * time.Hour); {
-	case days > 12*366:
-		o.ChartStep = year
-	case days > 4*366:
-		o.ChartStep = quarter
-	case days > 366:
-		o.ChartStep = Month
-	case days > 62:
-		o.ChartStep = Week
-	case length > 25*time.Hour: // a day has 25 hours when daylight saving time ends
-		o.ChartStep = Day
-	case length > 4*time.Hour:
-		o.ChartStep = hour
-	default:
-		o.ChartStep = fiveMinutes
-	}
+	o.ChartStep = stepFor(o.Period.Length())
 	by := o.By
 	o.By = nil
 	for _, name := range by {

@@ -45,7 +45,7 @@ func (b *pageBuilder) changeLists(s *summary) (lists []changeList) {
 	}
 	if len(s.worse.changes) > 0 {
 		lists = append(lists, b.changeList(worseTitle, "worse", s.worse))
-	} else if len(s.better.changes) > 0 && s.better.note == "" && len(s.evaluators.changes) == 0 {
+	} else if len(s.better.changes) > 0 && len(s.evaluators.changes) == 0 {
 		lists = append(lists, changeList{Title: worseTitle, Note: "No rate, score or response time got significantly worse."})
 	}
 	if len(s.better.changes) > 0 {

@@ -104,10 +104,12 @@ func TestWorseKPIHasACommandForItsBotAndTime(t *testing.T) {
 	}, commands)
 }
 
-func TestBadDayIsOmittedIfTheKPIImprovedOverall(t *testing.T) {
-	s := containmentByDay(t, 0.5, []float64{0.95, 0.2, 0.95}, []float64{1000, 1000, 1000}).summary()
-	require.Len(t, s.better.changes, 1)
-	require.Empty(t, s.worse.changes)
+func TestBadDayIsListedEvenIfTheKPIImprovedOverall(t *testing.T) {
+	r := containmentByDay(t, 0.5, []float64{0.95, 0.2, 0.95}, []float64{1000, 1000, 1000})
+	row := findRow(t, r.Rows, "Containment rate")
+	require.Len(t, r.summary().worse.changes, 1)
+	require.Empty(t, r.summary().better.changes)
+	require.Empty(t, r.verdict(&row))
 }
 
 func TestFileLinksOnlyToFiguresThatItShows(t *testing.T) {

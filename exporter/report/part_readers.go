@@ -13,6 +13,21 @@ import (
 // It may return nothing unless the span starts and ends where spans of that query do.
 type partReader func(kpi int, bot string, span timetext.TimeRange) (map[string]observation, error)
 
+// sum adds up the observations of several spans.
+func (read partReader) sum(kpi int, bot string, spans []timetext.TimeRange) (map[string]observation, error) {
+	total := map[string]observation{}
+	for _, span := range spans {
+		parts, err := read(kpi, bot, span)
+		if err != nil {
+			return nil, err
+		}
+		for labels, o := range parts {
+			total[labels] = total[labels].plus(o)
+		}
+	}
+	return total, nil
+}
+
 // readParts is a partReader.
 func (l *ledger) readParts(kpi int, bot string, span timetext.TimeRange) (map[string]observation, error) {
 	parts := map[string]observation{}

@@ -12,7 +12,7 @@ import (
 
 // change is a statistically significant change of a KPI, for one bot or for all bots together.
 type change struct {
-	Row                             // for an incident, Value and Previous are about its span
+	Row                             // Previous is the usual value; for an incident, both values are about its span
 	span         timetext.TimeRange // has no start if the change may have begun before the period
 	when         string             // a phrase for an incident, such as "on Monday, 7 December"; empty for the whole period
 	significance float64            // in standard deviations; positive for an improvement
@@ -23,6 +23,8 @@ type change struct {
 }
 
 func (c *change) bot() string { return c.Group[0] }
+
+func (c *change) isBetter() bool { return c.significance > 0 }
 
 func (c *change) botName() string { return cmp.Or(c.bot(), "All bots") }
 
@@ -81,11 +83,13 @@ func (r *Report) significantChanges() findings {
 	var ofKPIs, ofEvaluators []change
 	for _, s := range all {
 		verdict := s.verdict(tests)
+		c := r.changeOf(s, verdict, tests)
 		if !s.kpi.NoDirection {
-			f.verdicts[verdictID{s.row.KPI, s.bot()}] = verdict
-			f.verdicts[verdictID{s.row.KPI, allBots}] = verdict // A KPI's last series is its total or its only bot.
+			mark := s.mark(verdict, c)
+			f.verdicts[verdictID{s.row.KPI, s.bot()}] = mark
+			f.verdicts[verdictID{s.row.KPI, allBots}] = mark // A KPI's last series is its total or its only bot.
 		}
-		switch c := r.changeOf(s, verdict, tests); {
+		switch {
 		case c == nil:
 		case s.kpi.NoDirection:
 			ofEvaluators = append(ofEvaluators, *c)
@@ -94,10 +98,13 @@ func (r *Report) significantChanges() findings {
 		}
 	}
 	f.worse, f.better = mostSignificant(ofKPIs)
+	if slices.ContainsFunc(f.worse.changes, func(c change) bool { return c.series.hasOutlierIn(r.timeline.previous) }) {
+		f.worse.note = strings.TrimSpace("The usual values leave out incidents in the previous period. " + f.worse.note)
+	}
 	f.evaluators, _ = mostSignificant(ofEvaluators)
 	f.evaluators.note = strings.TrimSpace("The meaning of a high score depends on the evaluator. " + f.evaluators.note)
 	if _, missing := r.comparisonGap(); len(ofKPIs)+len(ofEvaluators) == 0 && !missing && r.isCompared() {
-		f.noChangeNote = "No rate, score or response time of any bot changed significantly from the previous period."
+		f.noChangeNote = "No rate, score or response time of any bot changed significantly from its usual value."
 	}
 	return f
 }
@@ -107,20 +114,20 @@ func (c *change) isLike(other change) bool {
 	return c.KPI == other.KPI && c.significance*other.significance > 0
 }
 
-// improvement returns by how many standard deviations an observation is better than the previous period. A KPI without a direction
-// cannot improve, so both a rise and a fall are negative.
-func (s *kpiSeries) improvement(now observation) float64 {
-	rise := s.rise(now, s.before)
+// improvement returns by how many standard deviations a KPI has improved. A KPI without a direction cannot improve, so both a rise
+// and a fall are negative.
+func (s *kpiSeries) improvement(now, before observation) float64 {
+	rise := s.rise(now, before)
 	if s.kpi.NoDirection {
 		return -math.Abs(rise)
 	}
 	return -s.badDirections()[0] * rise
 }
 
-// verdict compares the two periods, as one of a number of tests.
+// verdict compares the period with the usual value, as one of a number of tests.
 func (s *kpiSeries) verdict(tests int) string {
-	switch improvement := s.improvement(s.now); {
-	case !s.matters(s.now, s.before) || math.Abs(improvement) < threshold(tests):
+	switch improvement := s.improvement(s.now, s.usual); {
+	case !s.matters(s.now, s.usual) || math.Abs(improvement) < threshold(tests):
 		return ""
 	case improvement > 0:
 		return "better"
@@ -129,17 +136,33 @@ func (s *kpiSeries) verdict(tests int) string {
 	}
 }
 
+// mark returns the verdict that is shown next to the change from the previous period. It returns "" if the verdict would contradict
+// that change or the listed change c.
+func (s *kpiSeries) mark(verdict string, c *change) string {
+	fromPrevious := s.improvement(s.now, s.before)
+	if verdict == "" || fromPrevious*c.significance <= 0 || (verdict == "better") != c.isBetter() {
+		return ""
+	}
+	return verdict
+}
+
 // changeOf returns the significant change of a series, or nil. There is at most one, so that a KPI is never both better and worse.
+// An incident takes precedence over an improvement of the whole period.
 func (r *Report) changeOf(s *kpiSeries, verdict string, tests int) *change {
 	t := &r.timeline
 	worst := t.worstIncident(s)
 	ranges := t.steps * (t.steps + 1) / 2
-	if verdict == "" && worst.deviations < threshold(tests*ranges) {
+	isIncident := worst.deviations >= threshold(tests*ranges)
+	if verdict == "worse" {
+		isIncident = s.isExplainedBy(worst, t.steps)
+	}
+	if verdict == "" && !isIncident {
 		return nil
 	}
-	c := &change{Row: s.row, series: s, now: s.now, before: s.before, significance: s.improvement(s.now)}
+	c := &change{Row: s.row, series: s, now: s.now, before: s.usual, significance: s.improvement(s.now, s.usual)}
+	c.Previous = s.shown(s.usual)
 	c.span.To = r.Period.To
-	if verdict == "better" || verdict == "worse" && !s.isExplainedBy(worst, t.steps) {
+	if !isIncident {
 		return c
 	}
 	c.steps = worst.stepRange
@@ -161,43 +184,47 @@ func (r *Report) changeOf(s *kpiSeries, verdict string, tests int) *change {
 func (s *kpiSeries) isExplainedBy(worst incident, steps int) bool {
 	rest := s.now.minus(worst.now)
 	if s.isTraffic() { // The rest may be a weekend, which is always quiet.
-		return worst.deviations > 0 && rest.sum > 0 && !s.matters(rest, s.before.minus(worst.before))
+		return worst.deviations > 0 && rest.sum > 0 && !s.matters(rest, s.usual.minus(worst.before))
 	}
-	return s.improvement(rest) > -clearlyWorse && math.Abs(s.rise(worst.now, rest)) >= threshold(steps)
+	return s.improvement(rest, s.usual) > -clearlyWorse && math.Abs(s.rise(worst.now, rest)) >= threshold(steps)
 }
 
-// mostSignificant returns as many changes as the summary has room for. Each bot's most significant change in each direction
-// takes precedence, so that the many effects of one incident do not hide another bot.
+// mostSignificant returns as many changes as the summary has room for. Improvements get only the room that regressions leave.
 func mostSignificant(all []change) (worse, better changeGroup) {
+	for i := range all {
+		if all[i].isBetter() {
+			better.changes = append(better.changes, all[i])
+		} else {
+			worse.changes = append(worse.changes, all[i])
+		}
+	}
+	worse.changes = leadingChanges(worse.changes, maxSummaryItems)
+	better.changes = leadingChanges(better.changes, maxSummaryItems-len(worse.changes))
+	last := &worse
+	if len(better.changes) > 0 {
+		last = &better
+	}
+	last.note = truncationNote("most important changes", len(worse.changes)+len(better.changes), len(all))
+	return worse, better
+}
+
+// leadingChanges returns up to limit changes, grouped by bot. Each bot's most significant change takes precedence, so that the many
+// effects of one incident do not hide another bot.
+func leadingChanges(all []change, limit int) []change {
 	slices.SortFunc(all, func(a, b change) int {
 		return cmp.Or(cmp.Compare(math.Abs(b.significance), math.Abs(a.significance)), strings.Compare(a.name(), b.name()))
 	})
-	type listID struct {
-		bot      string
-		isBetter bool
-	}
-	idOf := func(c *change) listID { return listID{c.bot(), c.significance > 0} }
-	ranks := map[listID]int{}
+	ranks := map[string]int{}
 	var leading, further []change
 	for i := range all {
-		if _, seen := ranks[idOf(&all[i])]; seen {
+		if _, seen := ranks[all[i].bot()]; seen {
 			further = append(further, all[i])
 		} else {
-			ranks[idOf(&all[i])] = i
+			ranks[all[i].bot()] = i
 			leading = append(leading, all[i])
 		}
 	}
-	shown := slices.Concat(leading, further)[:min(len(all), maxSummaryItems)]
-	slices.SortStableFunc(shown, func(a, b change) int { return ranks[idOf(&a)] - ranks[idOf(&b)] })
-	last := &worse
-	for i := range shown {
-		if shown[i].significance > 0 {
-			better.changes = append(better.changes, shown[i])
-			last = &better
-		} else {
-			worse.changes = append(worse.changes, shown[i])
-		}
-	}
-	last.note = truncationNote("most significant changes", len(shown), len(all))
-	return worse, better
+	shown := slices.Concat(leading, further)[:min(len(all), limit)]
+	slices.SortStableFunc(shown, func(a, b change) int { return ranks[a.bot()] - ranks[b.bot()] })
+	return shown
 }

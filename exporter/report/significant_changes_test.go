@@ -52,8 +52,15 @@ func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 		"a day without chats in between": {0.5, []float64{0.5, 0.2, nan, 0.2, nan}, []float64{1000, 1000, 0, 1000, 0},
 			"0.500 to 0.200 from 8 to 10 December", decemberRange(8, 11)},
 		"two incidents": {0.5, []float64{0.2, 0.5, 0.2}, even, "0.500 to 0.300", lasting},
-		"earlier days weighted by their chats": {nan, []float64{0.4, nan, 0.8, 0.2}, []float64{1000, 0, 3000, 500},
+		"earlier days weighted by their chats": {nan, []float64{0.64, nan, 0.72, 0.2}, []float64{1000, 0, 3000, 500},
 			"0.700 to 0.200 on Thursday, 10 December", decemberRange(10, 11)},
+		"an outage among the earlier days": {nan, []float64{0, 0.8, 0.8, 0.5}, []float64{1000, 1000, 1000, 1000},
+			"0.800 to 0.500 on Thursday, 10 December", decemberRange(10, 11)},
+		"an incident before a large improvement": {nan, []float64{0.5, 0.2, 0.9, 0.9}, []float64{1000, 1000, 1000, 1000},
+			"0.500 to 0.200 on Tuesday, 8 December", decemberRange(8, 9)},
+		"a noisy day before an outage": {0.9, []float64{0.84, 0.2, 0.9}, even, "0.900 to 0.200 on Tuesday, 8 December", decemberRange(8, 9)},
+		"a bad day before an outage": {0.9, []float64{0.9, 0.75, 0, 0.9}, []float64{1000, 1000, 1000, 1000},
+			"0.900 to 0.375 from 8 to 9 December", decemberRange(8, 10)},
 		"earlier days too small": {previous: nan, rates: []float64{0.7, 0.5}, chats: []float64{40, 5000}},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -70,7 +77,7 @@ func TestChangeIsDatedToTheDayThatExplainsIt(t *testing.T) {
 }
 
 func TestVerdictAllowsForSamplingAndDailySwings(t *testing.T) {
-	const unchanged = "What got worse or better: No rate, score or response time of any bot changed significantly from the previous period."
+	const unchanged = "What got worse or better: No rate, score or response time of any bot changed significantly from its usual value."
 	for rate, want := range map[float64][]string{
 		0.422: {"worse", "What got worse: ", "#chart-containment-rate"},
 		0.425: {"", unchanged},
@@ -102,7 +109,7 @@ func TestTotalOfAllBotsIsTheSumOfTheKnownObservations(t *testing.T) {
 	assert.Equal(t, observation{30, 60, 7}, total.before)
 }
 
-func TestSummaryKeepsTheEightLargestChangesInEitherDirection(t *testing.T) {
+func TestSummaryListsRegressionsBeforeLargerImprovements(t *testing.T) {
 	source := fixedSource{"Containment rate": {}, "cases of Containment rate": {}}
 	for bot, rate := range []float64{0.4, 0.9, 0.2, 0.7, 0.05, 0.35, 0.75, 0.15, 0.15} {
 		source["Containment rate"][strconv.Itoa(bot)] = []float64{0.5, rate}
@@ -118,7 +125,7 @@ func TestSummaryKeepsTheEightLargestChangesInEitherDirection(t *testing.T) {
 		}
 		got = append(got, list.Verdict, bots, list.Note)
 	}
-	require.Equal(t, []string{"worse", "47825", "", "better", "163", "Showing the 8 most significant changes out of 9."}, got)
+	require.Equal(t, []string{"worse", "478250", "", "better", "16", "Showing the 8 most important changes out of 9."}, got)
 }
 
 func TestChangesAreListedByBotAndNoBotIsCrowdedOut(t *testing.T) {

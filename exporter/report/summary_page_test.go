@@ -98,7 +98,7 @@ func TestSummaryFitsOnOnePage(t *testing.T) {
 		lines += headingLines + strings.Count(text, " | ")/max(1, strings.Count(strings.SplitN(text, "\n", 2)[0], " | "))
 	}
 	require.LessOrEqual(t, lines, linesPerPage)
-	require.Contains(t, page["Significantly worse"], "Showing the 8 most significant changes out of ")
+	require.Contains(t, page["Significantly worse"], "Showing the 8 most important changes out of ")
 	require.Contains(t, page["Alerts"], "Showing the 8 longest-firing alerts out of 30.")
 	require.Regexp(t, `Showing the \d+ busiest bots out of 30\.$`, page["Bots"])
 }

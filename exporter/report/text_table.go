@@ -90,7 +90,7 @@ func (s *summary) asTables() (list []Table) {
 		if len(group.changes) == 0 {
 			return
 		}
-		t := comparisonTable(title, true)
+		t := Table{Title: title, Columns: []TableColumn{{Name: "Name", IsText: true}, {Name: "Value"}, {Name: "Usual"}, {Name: "Change"}}}
 		t.Note = group.note
 		t.fixedOrder = true
 		t.hasShortNames = true

@@ -1,0 +1,150 @@
+package report
+
+import (
+	"cmp"
+	"math"
+	"slices"
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/exporter/timetext"
+)
+
+// outlierDeviations is the number of standard deviations by which an earlier incident is worse than a typical day.
+const outlierDeviations = 3
+
+// These factors limit how much worse the odds can be at the same time of each week. Anything worse is a repeated incident.
+const (
+	maxWeeklyFactor  = 3
+	maxWeekendFactor = 10 // a weekend can have other users and fewer human agents
+)
+
+// findUsual sets the usual value of a series. That is the value of the previous period, unless the period had an incident. It is then
+// the value of the ordinary spans since that period began. Without a previous period, only the outliers among the steps are set.
+func (t *timeline) findUsual(s *kpiSeries) {
+	s.usual = s.before
+	spans := t.earlier
+	if s.before.cases == 0 {
+		spans = t.stepIndexes()
+	}
+	typical := s.typical(spans)
+	var ordinary observation
+	for _, i := range spans {
+		if t.isOutlier(s, i, typical) {
+			s.outliers = append(s.outliers, t.spans[i])
+		} else {
+			ordinary = ordinary.plus(s.spans[i])
+		}
+	}
+	if !s.hasOutlierIn(t.previous) {
+		return
+	}
+	s.usual = ordinary
+	if s.isTraffic() {
+		s.usual = ordinary.scaledTo(s.before.cases)
+	}
+}
+
+// typical returns the value of a typical span, with the cases of an average span. A third of the spans are better, so the result is
+// ordinary even if an incident lasted for more than half of the time. A span with few cases counts for less.
+func (s *kpiSeries) typical(spans []int) observation {
+	var list []observation
+	for _, i := range spans {
+		if s.spans[i].cases > 0 {
+			list = append(list, s.spans[i])
+		}
+	}
+	direction := s.badDirections()[0]
+	slices.SortStableFunc(list, func(a, b observation) int { return cmp.Compare(direction*a.value(), direction*b.value()) })
+
+	meanCases := sumOf(list).cases / float64(len(list))
+	total := 0.0
+	for _, o := range list {
+		total += min(o.cases, meanCases)
+	}
+	remaining := total / 3
+	if s.kpi.NoDirection { // An incident can be on either side.
+		remaining = total / 2
+	}
+	for _, o := range list {
+		remaining -= min(o.cases, meanCases)
+		if remaining < 0 {
+			return o.scaledTo(meanCases)
+		}
+	}
+	return observation{}
+}
+
+// isOutlier reports whether a span was much worse than a typical span, and the weekly rhythm does not explain that.
+func (t *timeline) isOutlier(s *kpiSeries, span int, typical observation) bool {
+	o := s.spans[span]
+	isFarWorse := s.improvement(o, typical) <= -outlierDeviations
+	isOneOff := isFarWorse && s.improvement(o, t.sameWeekday(s, span)) <= -clearlyWorse
+	onWeekend := t.isDay(span) && isWeekend(t.spans[span].From)
+	if s.isTraffic() { // A bot can be closed on any day of the week, and weekends are quiet.
+		return isOneOff && !onWeekend && isWholeDays(t.spans[span])
+	}
+
+	limit := float64(maxWeeklyFactor)
+	if onWeekend {
+		limit = maxWeekendFactor
+	}
+	calm := s.withSwing(minSwing) // The estimated swing may be due to the very incidents that are sought.
+	isExtreme := s.factor(o, typical) >= limit && calm.improvement(o, typical) <= -outlierDeviations
+	return isOneOff || isExtreme
+}
+
+// sameWeekday returns the sum of the period's steps that have the same weekday as a span. It is empty unless the span is a day.
+func (t *timeline) sameWeekday(s *kpiSeries, span int) (sum observation) {
+	hasLongSteps := t.step != Day && clockSteps[t.step] == 0
+	if hasLongSteps || !t.isDay(span) {
+		return observation{}
+	}
+	for i := range t.steps {
+		if t.spans[i].From.Weekday() == t.spans[span].From.Weekday() {
+			sum = sum.plus(s.spans[i])
+		}
+	}
+	return sum
+}
+
+// lacksSameTimes reports whether earlier incidents affected at least half of the steps' counterparts. The steps can then only be
+// compared with other times of the week.
+func (t *timeline) lacksSameTimes(s *kpiSeries, steps stepRange) bool {
+	affected := 0
+	for _, i := range t.counterparts[steps.first:steps.end] {
+		if i >= 0 && s.hasOutlierIn(t.spans[i]) {
+			affected++
+		}
+	}
+	return 2*affected >= steps.end-steps.first
+}
+
+// factor returns the ratio between the odds or values of two observations, which is at least 1.
+func (s *kpiSeries) factor(a, b observation) float64 {
+	return math.Exp(math.Abs(s.scale.level(a) - s.scale.level(b)))
+}
+
+func (s *kpiSeries) hasOutlierIn(span timetext.TimeRange) bool {
+	return slices.ContainsFunc(s.outliers, func(outlier timetext.TimeRange) bool {
+		return outlier.From.Before(span.To) && span.From.Before(outlier.To)
+	})
+}
+
+// withoutOutliers returns the parts of a time range that are ordinary.
+func (s *kpiSeries) withoutOutliers(span timetext.TimeRange) (parts []timetext.TimeRange) {
+	for _, outlier := range s.outliers {
+		if !outlier.From.Before(span.To) {
+			break
+		}
+		if span.From.Before(outlier.From) {
+			parts = append(parts, timetext.TimeRange{From: span.From, To: outlier.From})
+		}
+		span.From = outlier.To
+	}
+	if span.From.Before(span.To) {
+		parts = append(parts, span)
+	}
+	return parts
+}
+
+func isWeekend(t time.Time) bool { return t.Weekday() == time.Saturday || t.Weekday() == time.Sunday }
