@@ -3,7 +3,9 @@ package report
 import (
 	"context"
 	"io"
+	"math"
 	"runtime"
+	"runtime/debug"
 	"strconv"
 	"strings"
 	"testing"
@@ -77,6 +79,17 @@ func TestAMonthIsNeverTooLarge(t *testing.T) {
 	for days, want := range map[int]error{31: nil, 32: ErrTooLarge} {
 		q := &Query{KPIs: []collectors.KPI{collectors.Chats}, Spans: make([]timetext.TimeRange, 2*days)}
 		require.ErrorIs(t, q.checkSize(func(int) int { return 1_000_000 }), want, "%d days", days)
+	}
+}
+
+func TestGOMEMLIMITOnlyRaisesTheSizeLimit(t *testing.T) {
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(-1))
+	const days = 1024
+	q := &Query{KPIs: []collectors.KPI{collectors.Chats}, Spans: make([]timetext.TimeRange, 2*days)}
+	for limit, largest := range map[int64]int{math.MaxInt64: 1191, 920 << 20: 1191, 4 << 30: 4766} {
+		debug.SetMemoryLimit(limit)
+		require.NoError(t, q.checkSize(func(int) int { return largest }), limit)
+		require.ErrorContains(t, q.checkSize(func(int) int { return largest + 1 }), "set GOMEMLIMIT higher", limit)
 	}
 }
 
