@@ -40,6 +40,9 @@ func (b *builder) addModules(catalog, columns, periodUsers []*collectors.Module)
 		b.noteEmptyModule(module)
 	}
 	b.exportedRows = func(yield func([]Row) bool) {
+		if !yield([]Row{b.chosenPeriodRow(periodUsers != nil)}) {
+			return
+		}
 		for kpi, title := range moduleTitles {
 			for rows := range b.rowsByItem(title, kpi) {
 				if !yield(rows) {

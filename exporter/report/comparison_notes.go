@@ -3,25 +3,9 @@ package report
 import (
 	"fmt"
 	"math"
-	"time"
 
-	"github.com/bot-exporter/bot-exporter/collectors"
 	"github.com/bot-exporter/bot-exporter/exporter/timetext"
 )
-
-// previousPeriodRows returns the row of CSV and JSON that specifies the previous period, or nil if there are no previous values. Like a
-// warning, the row has the first date of the period, and no bot or channel.
-func (b *builder) previousPeriodRows() []Row {
-	if !b.isCompared() {
-		return nil
-	}
-	previous := b.Period.Previous(b.Period.TimeRange)
-	return []Row{{
-		Module: "Period", KPI: "Previous period", Item: previous.From.Format(time.RFC3339) + "/" + previous.To.Format(time.RFC3339),
-		Group: b.groupColumns(b.Period.TimeRange, make([]string, len(b.query.By))),
-		Unit:  collectors.UnitSeconds, Value: previous.Length().Seconds(), Previous: math.NaN(),
-	}}
-}
 
 // unequalPeriodsNote says why the totals of the previous period differ even if the traffic is steady, or returns "".
 func (r *Report) unequalPeriodsNote() string {

@@ -19,6 +19,15 @@ func TestEveryFormatNamesThePreviousPeriod(t *testing.T) {
 	assert.Contains(t, render(t, r.HTML), "The previous period is 4 to 15 November 2026.")
 }
 
+func TestCSVStartsWithTheChosenPeriod(t *testing.T) {
+	const period = "Report,Chosen period: 2026-03-03T00:00:00Z/2026-03-13T00:00:00Z (3 to 12 March 2026). "
+	const explanation = "Rows marked 'last' cover a rolling window of 7d instead. Rows marked 'in period' cover the chosen period."
+	r := chartedReport(t, editedWeeks(t, combined()), "2026-03-03", "2026-03-12")
+	lines := strings.Split(render(t, r.CSV), "\r\n")
+	assert.Equal(t, period+explanation+",seconds,,", lines[1])
+	assert.Contains(t, lines[2], "(last 7d)")
+}
+
 func TestReportWithoutPreviousValuesDoesNotDescribeTheirPeriod(t *testing.T) {
 	r := chartedReport(t, fixedSource{"Chats": {"": {nan, 5}}}, "2026-11-16", "2026-11-27")
 	assert.NotContains(t, render(t, r.CSV), "Previous period")

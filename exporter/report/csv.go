@@ -15,7 +15,7 @@ import (
 // except counts have a decimal point.
 func (s *Sheet) CSV(w io.Writer) error { return s.writeCSV(w, s.oneBatch) }
 
-// CSV writes the report like [Sheet.CSV], followed by the rows of the breakdowns, the previous period and the warnings.
+// CSV writes the report like [Sheet.CSV], with further rows for the periods, the breakdowns and the warnings.
 func (r *Report) CSV(w io.Writer) error { return r.writeCSV(w, r.exportedRows) }
 
 func (s *Sheet) writeCSV(w io.Writer, batches iter.Seq[[]Row]) error {

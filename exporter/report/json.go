@@ -12,7 +12,7 @@ import (
 // missing values are null.
 func (s *Sheet) JSON(w io.Writer) error { return s.writeJSON(w, s.oneBatch) }
 
-// JSON writes the report like [Sheet.JSON], followed by the rows of the breakdowns, the previous period and the warnings.
+// JSON writes the report like [Sheet.JSON], with further rows for the periods, the breakdowns and the warnings.
 func (r *Report) JSON(w io.Writer) error { return r.writeJSON(w, r.exportedRows) }
 
 func (s *Sheet) writeJSON(w io.Writer, batches iter.Seq[[]Row]) error {
