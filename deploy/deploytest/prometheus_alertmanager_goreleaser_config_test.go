@@ -2,6 +2,8 @@ package deploytest
 
 import (
 	"path/filepath"
+	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/prometheus/common/model"
@@ -10,6 +12,7 @@ import (
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
 )
 
@@ -42,6 +45,33 @@ func TestPartitionsKeepTheirNames(t *testing.T) {
 
 func TestAlertmanagerConfiguration(t *testing.T) {
 	succeeds(t, filepath.Join(deploy, "alertmanager"), proctest.Tool(t, "AMTOOL"), "check-config", "alertmanager.yml", "email.yml")
+}
+
+// The Helm chart has no setting for the labels of its alerts, so its users keep their routing with the manual's matcher.
+func TestDocumentedMatcherKeepsAlertsOutOfRoutesByNamespace(t *testing.T) {
+	amtool := proctest.Tool(t, "AMTOOL")
+	matcher := regexp.MustCompile("add the matcher `(.+?)`").FindStringSubmatch(read(t, filepath.Join(deploy, "prometheus/README.md")))
+	require.NotNil(t, matcher)
+	config := testutil.TempFile(t, "alertmanager.yml", `
+receivers: [{name: default}, {name: platform}, {name: pager}]
+route:
+  receiver: default
+  routes:
+    - {receiver: platform, matchers: ['namespace="monitoring"', '`+matcher[1]+`']}
+    - {receiver: pager, matchers: ['severity="critical"']}
+`)
+	receiverOf := func(alert string) string {
+		return strings.TrimSpace(succeeds(t, deploy, amtool, "config", "routes", "test", "--config.file="+config,
+			"alertname="+alert, "namespace=monitoring", "severity=critical"))
+	}
+	assert.Equal(t, "platform", receiverOf("KubePodCrashLooping"))
+
+	rules := read(t, filepath.Join(deploy, "helm/bot-exporter/files/prometheusrule-replicas.yaml"))
+	alerts := regexp.MustCompile(`- alert: (\w+)`).FindAllStringSubmatch(rules, -1)
+	require.NotEmpty(t, alerts)
+	for _, alert := range alerts {
+		assert.Equal(t, "pager", receiverOf(alert[1]), alert[1])
+	}
 }
 
 // Alertmanager cannot include one file in another, so email.yml has a copy of the route and the
