@@ -47,6 +47,8 @@ type Event struct {
 	// AwaitsOperator extends the idle timeout of the chat like a takeover request, but counts no request. It is set only for the
 	// messages of chat logs. It is not part of the event schema, so bots cannot send it.
 	AwaitsOperator bool
+	// Untimed marks an answer whose own time a chat log does not record, so it counts as immediate. It is not part of the schema either.
+	Untimed bool
 
 	Input   Input
 	Cause   Cause // HandoverRequested: CauseAbsent if the event names no cause

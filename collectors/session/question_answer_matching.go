@@ -85,7 +85,9 @@ func (c *chat) applyBotFlags(f *Fact) {
 func (t *State) answer(f *Fact, c *chat) {
 	if c.has(flagUnanswered) {
 		f.IsFirstAnswer = true
-		f.Response = max(0, f.At-c.unanswered)
+		if !f.Untimed {
+			f.Response = max(0, f.At-c.unanswered)
+		}
 		c.set(flagUnanswered, false)
 		if f.Kind == event.MessageBot {
 			c.set(flagOperator, false)

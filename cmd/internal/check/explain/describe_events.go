@@ -68,6 +68,8 @@ func (p *phrases) message(f *session.Fact) {
 		p.add("arrived out of order, after the response to it")
 	case f.Kind == event.MessageUser:
 		p.add("awaiting a response")
+	case f.IsFirstAnswer && f.Untimed:
+		p.add("responded after an unknown time")
 	case f.IsFirstAnswer:
 		p.add("responded after %s", formatDuration(f.Response))
 	case f.Proactive:

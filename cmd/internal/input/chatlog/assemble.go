@@ -37,8 +37,8 @@ type assembler struct {
 	visits int64 // number of chats so far, if only pauses separate them
 	lastAt int64
 
-	stats                               chatStats
-	answers, timedAnswers, earlyAnswers int
+	stats        chatStats
+	earlyAnswers int
 }
 
 func (a *assembler) add(key spool.Key, record []byte) error {
@@ -261,17 +261,15 @@ func (a *assembler) applyDelays() {
 			}
 		}
 		m.at = max(m.at, earliest)
-		earliest = m.at
 		switch {
 		case m.role == roleUser && question == nil:
 			question = m
-		case m.role != roleUser && question != nil:
-			a.answers++
-			hasOwnTime := !a.pairs && m.at > question.at
-			if m.is(hasDelay) || hasOwnTime {
-				a.timedAnswers++
-			}
+		case m.role == roleBot && question != nil:
+			a.log.timings.add(m, time.Duration(m.at-earliest), a.pairs)
+			question = nil
+		case m.role == roleOperator:
 			question = nil
 		}
+		earliest = m.at
 	}
 }

@@ -45,7 +45,7 @@ func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	if err := scanAll(ctx, r, s); err != nil {
 		return nil, err
 	}
-	log := &Log{Summary: Summary{Format: r.Format(), Rows: s.rows, Skipped: map[string]int{}}}
+	log := &Log{Summary: Summary{Format: r.Format(), Rows: s.rows, Skipped: map[string]int{}}, timings: timingsByBot{}}
 	for reason, n := range r.Skipped() {
 		log.Summary.Rows += n
 		log.Summary.Skipped[reason] = n

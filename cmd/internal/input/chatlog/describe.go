@@ -28,7 +28,8 @@ func describe(c *converter, a *assembler) {
 	deniesFallbacks := c.filled[colFallback] && c.fallbackMarks == 0
 	s.HasFallbacks = a.stats.fallbacks > 0 || deniesFallbacks
 	s.HasHandovers = a.stats.messages[roleOperator] > 0 || c.recordsHandovers()
-	s.HasResponseTimes = 2*a.timedAnswers > a.answers
+	_, timedAnswers := a.log.timings.total()
+	s.HasResponseTimes = timedAnswers > 0
 	s.AlwaysAnswered = a.pairs && c.withoutAnswer == 0
 	s.RowsAreChats = a.pairs && !c.filled[colChat] && !c.filled[colUser]
 	for m := range numMeanings {
@@ -116,6 +117,9 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 		if c.groupingDots {
 			note = strings.TrimPrefix(note+"; dots separate thousands", "; ")
 		}
+		if !c.summary.HasResponseTimes {
+			note = "too few answers have a value"
+		}
 	case colDate, colRole, colText, colQuestion, colAnswer, colMessageID, colKind, colHandover, colFallback:
 		return "", true
 	default:
@@ -143,9 +147,10 @@ func addWarnings(c *converter, a *assembler) {
 		c.warn("A fallback is marked in %s, but no message of the bot follows, so the fallback rate is unknown. "+
 			"To ignore the marks, add --column fallback= --column intent=.", countRows(c.fallbackMarks))
 	}
-	if exceeds(a.earlyAnswers, a.answers, maxLostShare) && a.timedAnswers > 0 {
+	answers, timedAnswers := a.log.timings.total()
+	if exceeds(a.earlyAnswers, answers, maxLostShare) && timedAnswers > 0 {
 		c.warn("%d of %d answers are dated just before their questions and count as immediate, so the response times are too short. "+
-			"If another column has exact times, add --column time=NAME.", a.earlyAnswers, a.answers)
+			"If another column has exact times, add --column time=NAME.", a.earlyAnswers, answers)
 	}
 	if c.filled[colHandover] && a.stats.messages[roleOperator] == 0 {
 		c.warn("Column %s marks handovers, but the table has no messages from human agents, so it cannot show whether they answered.",
@@ -158,8 +163,8 @@ func addWarnings(c *converter, a *assembler) {
 	if c.given[colPosition] && c.column(colPosition) != nil && !a.usePositions {
 		c.warn("Column %s is not used as the position, because it does not rise with the time.", display(c.column(colPosition).name))
 	}
-	if missing := a.answers - a.timedAnswers; a.pairs && c.summary.HasResponseTimes && missing > 0 {
-		c.warn("%d of %d answers have no response time, and count as immediate.", missing, a.answers)
+	if missing := answers - timedAnswers; a.pairs && timedAnswers > 0 && missing > 0 {
+		c.warn("%d of %d answers have no response time, and count as immediate.", missing, answers)
 	}
 	for m := range numMeanings {
 		if n := c.unreadable[m]; n > 0 {

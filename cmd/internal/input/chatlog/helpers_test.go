@@ -44,6 +44,7 @@ func eventsOf(t testing.TB, log *Log) (events []event.Event) {
 		var decoded event.Event
 		err := decoder.Decode(nil, e.AppendJSON(nil, "bot."), &decoded)
 		decoded.AwaitsOperator = e.AwaitsOperator // not part of the schema
+		decoded.Untimed = e.Untimed
 		switch {
 		case err != nil:
 			return fmt.Errorf("the event %+v is invalid: %w", e, err)
@@ -118,4 +119,25 @@ func metricsOf(t testing.TB, events []event.Event) string {
 		t.Fatal(err)
 	}
 	return b.String()
+}
+
+// timedRows returns rows with the columns time and role. The arguments alternate between seconds since 10:00 and roles.
+func timedRows(cells ...any) string {
+	var rows strings.Builder
+	for i := 0; i < len(cells); i += 2 {
+		fmt.Fprintf(&rows, "%d,%s\n", 1740823200+cells[i].(int), cells[i+1])
+	}
+	return rows.String()
+}
+
+// withChatIDs builds a table in which each result of timedRows is a chat.
+func withChatIDs(chats []string) string {
+	var table strings.Builder
+	table.WriteString("chat,time,role\n")
+	for i, chat := range chats {
+		for row := range strings.Lines(chat) {
+			fmt.Fprintf(&table, "c%d,%s", i, row)
+		}
+	}
+	return table.String()
 }

@@ -20,6 +20,7 @@ type Log struct {
 	fingerprint uint64 // distinguishes the events of different tables, which would otherwise be deduplicated
 	reviewable  bool
 	csatScale   uint8
+	timings     timingsByBot
 }
 
 // add stores the message m, whose encoding is record.
@@ -67,6 +68,7 @@ func (l *Log) Each(f func(line int, e *event.Event) error) error {
 		case roleBot:
 			begin(event.MessageBot)
 			e.Fallback = m.is(isFallback)
+			e.Untimed = !l.HasResponseTimes(m.bot)
 			e.Reviewable = l.reviewable
 			if l.reviewable {
 				e.Message = e.ID
