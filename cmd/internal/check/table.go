@@ -86,7 +86,8 @@ func (c *checker) printMissingColumns() {
 	default:
 		c.printLine("No column was recognized for fallbacks, so the fallback rate is unknown. To supply them, add --column=fallback=NAME.")
 	}
-	if !c.hasColumn("handover") {
+	operatorMarksHandovers := c.table.Roles == nil && c.hasColumn("operator")
+	if !c.hasColumn("handover") && !operatorMarksHandovers {
 		c.printLine("No column was recognized for handovers, so the handover rate is unknown. To supply them, add --column=handover=NAME.")
 	}
 }

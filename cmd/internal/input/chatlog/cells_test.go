@@ -10,6 +10,7 @@ import (
 
 func TestCellsAreClassified(t *testing.T) {
 	isInternalKind := func(cell string) bool { return parseKind(cell) == kindInternal }
+	isHandoverValue := func(cell string) bool { return newScanner(&layout{}, Options{}).classifyHandover(cell) >= handoverTrue }
 	for name, test := range map[string]struct {
 		matches func(string) bool
 		yes, no string // cells, separated by "|"
@@ -17,7 +18,7 @@ func TestCellsAreClassified(t *testing.T) {
 		"sentence":  {looksLikeSentence, "a b c d|why?|no!|a\nb|Thank you.", "Ann Marie Lee|Dr.|c-1"},
 		"personal":  {mayBePersonal, "u123|a@b|why?", "participant12|link click"},
 		"fallback":  {isFallbackIntent, "Default Fallback Intent|NO_MATCH|sys.no-match-default", "match|order"},
-		"handover":  {newScanner(&layout{}, Options{}).isHandoverValue, "Yes|1|Escalated|Handed off", "no|resolved|"},
+		"handover":  {isHandoverValue, "Yes|1|Escalated|Handed off", "no|resolved|"},
 		"set":       {isSet, "true|Ann", "|false|0|None"},
 		"anonymous": {isAnonymous, "anonymous|Guest", "0|ann"},
 		"number":    {isNumber, "1,5|-2|.5|５", "|1,5,0|+Inf|one"},

@@ -365,13 +365,3 @@ func TestWarningsAboutTimesReachTheSummary(t *testing.T) {
 		t.Errorf("the warnings are %q, want one about the change of the clocks", got)
 	}
 }
-
-func TestHandoversWithoutHumanAgentsCauseAWarning(t *testing.T) {
-	const table = "chat,role,ts,escalated\na,user,1740823200,true\n"
-	for rows, want := range map[string]bool{"": true, "a,operator,1740823209,true\n": false} {
-		warnings := strings.Join(readText(t, table+rows).Summary.Warnings, "\n")
-		if got := strings.Contains(warnings, "no messages from human agents"); got != want {
-			t.Errorf("with the rows %q, the warnings are %q, want a warning about human agents: %v", rows, warnings, want)
-		}
-	}
-}

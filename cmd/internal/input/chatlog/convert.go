@@ -18,6 +18,7 @@ type converter struct {
 	order         orderDetector
 	byChat        spool.Sorter
 	keepInternal  bool // internal rows count as messages, because the table has no others
+	anyHandover   bool // see starMarksHandovers
 
 	convertedRows int
 	usedSample    []rows.Row // the rows of the sample that are messages
@@ -69,7 +70,8 @@ func newConverter(s *scanner, summary *Summary) (*converter, error) {
 				display(s.column(colAnswerTime).name), err)
 		}
 	}
-	c := &converter{scanner: s, summary: summary, lost: map[string]int{}}
+	c := &converter{scanner: s, summary: summary, lost: map[string]int{}, anyHandover: s.starMarksHandovers()}
+	s.filled[colHandover] = s.filled[colHandover] || c.anyHandover
 	if err := c.chooseScales(); err != nil {
 		return nil, err
 	}
@@ -160,6 +162,7 @@ func (c *converter) convert(record []byte) error {
 	if c.csat.scale != nil {
 		e.score = c.csat.scores[e.marks[c.csat.index]]
 	}
+	e.set(isHandover, c.anyHandover && e.is(mayBeHandover))
 	c.convertedRows++
 	if e.is(isFallback) {
 		c.fallbackMarks++

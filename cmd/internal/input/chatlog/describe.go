@@ -98,6 +98,15 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 		return "", a.usePositions
 	case colIntent:
 		return "marks fallbacks", c.filled[m]
+	case colHandover:
+		if c.anyHandover {
+			note = "any value except a placeholder"
+		}
+		return note, true
+	case colOperator:
+		if a.pairs {
+			return "marks handovers", true
+		}
 	case colSegment:
 		if !c.given[m] && c.segmentsArePersonal() {
 			note = personalSegmentsNote
@@ -120,7 +129,7 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 		if !c.summary.HasResponseTimes {
 			note = "too few answers have a value"
 		}
-	case colDate, colRole, colText, colQuestion, colAnswer, colMessageID, colKind, colHandover, colFallback:
+	case colDate, colRole, colText, colQuestion, colAnswer, colMessageID, colKind, colFallback:
 		return "", true
 	default:
 	}
@@ -152,9 +161,10 @@ func addWarnings(c *converter, a *assembler) {
 		c.warn("%d of %d answers are dated just before their questions and count as immediate, so the response times are too short. "+
 			"If another column has exact times, add --column time=NAME.", a.earlyAnswers, answers)
 	}
-	if c.filled[colHandover] && a.stats.messages[roleOperator] == 0 {
-		c.warn("Column %s marks handovers, but the table has no messages from human agents, so it cannot show whether they answered.",
-			display(c.column(colHandover).name))
+	if c.filled[colOperator] && !c.summary.HasHandovers {
+		c.warn("Column %s has no effect, because it has values only in rows that no human agent can have written. If it marks handovers, "+
+			"add %s --role '*=operator'. Otherwise, add --column operator=.",
+			display(c.column(colOperator).name), columnFlag(colHandover, c.column(colOperator)))
 	}
 	if c.given[colSegment] && c.segmentsArePersonal() {
 		c.warn("Nearly every user has their own value in column %s. A segment must not identify a person, so choose a column that "+

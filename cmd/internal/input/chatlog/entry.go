@@ -50,6 +50,7 @@ const (
 	hasToolCall
 	precedesRequest // the request for a human agent follows the message
 	awaitsOperator  // the chat stays open after the message, because a human agent will reply
+	mayBeHandover   // the handover column has an unknown value
 )
 
 func (e *entry) is(f flags) bool { return e.flags&f != 0 }

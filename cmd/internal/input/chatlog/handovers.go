@@ -4,6 +4,7 @@ import (
 	"maps"
 	"slices"
 	"strings"
+	"unicode"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/rows"
 )
@@ -38,54 +39,121 @@ func (l *layout) hasHandoverCodes() bool {
 	return c != nil && slices.ContainsFunc(c.values, func(v string) bool { return isCode(v) && l.isGivenHandover(v) })
 }
 
-func (s *scanner) isHandoverValue(cell string) bool {
-	if s.namesHandover(cell) {
+// placeholders holds the folded words with which exports say that no human agent has a chat.
+var placeholders = strings.Fields("none null nil nan nat na undefined unknown empty blank missing notset notapplicable notavailable " +
+	"unassigned notassigned noagent noone nobody system kein keine keiner niemand nein aucun non ninguno nenhum nessuno")
+
+// zeroDates are the dates that databases, programs and spreadsheets write for a missing time.
+var zeroDates = strings.Fields("0000-00-00 0001-01-01 1899-12-30 1900-01-01 1969-12-31 1970-01-01")
+
+// namesNobody reports whether a cell that could have the name, ID or assignment time of a human agent says that there is none.
+func (l *layout) namesNobody(cell string) bool {
+	key := roleKey(cell)
+	isRoleCode := isCode(cell) && l.isRoleValue(key) // a flag for it is meant for the role column
+	if given := l.givenRoles[key]; !isRoleCode && (given == roleSkip || given == roleBot) {
 		return true
 	}
-	yes, _ := parseBool(cell)
-	return yes && !s.handoverCodes
+	isDash := !strings.ContainsFunc(cell, func(r rune) bool { return !unicode.IsPunct(r) && !unicode.IsSpace(r) && r != '−' })
+	isZeroDate := slices.ContainsFunc(zeroDates, func(date string) bool { return strings.HasPrefix(cell, date) })
+	return !isSet(cell) || isDash || isZeroDate || cell == "-1" || namesBot(cell) || slices.Contains(placeholders, key)
 }
 
+// A handoverValue is the class of a cell in the handover column.
+type handoverValue uint8
+
+const (
+	handoverNone  handoverValue = iota // empty, false or a placeholder
+	handoverOther                      // marks a handover only with --role '*=operator'
+	handoverTrue
+	handoverWord  // a known word, such as "escalated"
+	handoverGiven // named by a flag
+	numHandoverValues
+)
+
+func (s *scanner) classifyHandover(cell string) handoverValue {
+	yes, _ := parseBool(cell)
+	switch {
+	case isHandoverWord(cell):
+		return handoverWord
+	case s.isGivenHandover(cell):
+		return handoverGiven
+	case yes && !s.handoverCodes:
+		return handoverTrue
+	case s.namesNobody(cell):
+		return handoverNone
+	}
+	return handoverOther
+}
+
+// scanHandover reads the handover column and the operator column.
 func (s *scanner) scanHandover(row rows.Row, e *entry) {
+	if cell := s.column(colOperator).cell(row); cell != "" && !s.nobodies.get(cell, s.namesNobody) {
+		s.filled[colOperator] = true
+		e.flags |= isManual
+		e.set(isHandover, s.allRoles == nil) // a question with its answer has no author that the column could change
+	}
 	cell := s.column(colHandover).cell(row)
-	if cell != "" && s.handovers.get(cell, s.isHandoverValue) {
+	if cell == "" {
+		s.hasHandoverValue[handoverNone] = true
+		return
+	}
+	value := s.handovers.get(cell, s.classifyHandover)
+	s.hasHandoverValue[value] = true
+	e.set(mayBeHandover, value == handoverOther)
+	if value >= handoverTrue {
 		e.flags |= isHandover
 		s.filled[colHandover] = true
 	}
 }
 
-// unknownHandoverValues returns the values of the handover column, if it marks no handovers, other than false.
-func (s *scanner) unknownHandoverValues() []string {
-	if s.filled[colHandover] {
-		return nil
+// starMarksHandovers reports whether --role '*=operator' applies to the handover column. The flag may be meant only for the role column,
+// so it does not apply to a column of statuses, which has a value in every row or a value of its own for handovers.
+func (s *scanner) starMarksHandovers() bool {
+	if !s.given[colHandover] || s.givenRoles[anyOther] != roleOperator {
+		return false
 	}
-	return slices.DeleteFunc(slices.Sorted(maps.Keys(s.handovers)), func(v string) bool { return !isSet(v) })
+	has := &s.hasHandoverValue
+	isUsedForRoles := s.allRoles != nil && s.allRoles.roleOf(anyOther) != roleUnknown
+	isStatus := !has[handoverNone] || has[handoverWord] || has[handoverGiven] && isUsedForRoles
+	return has[handoverOther] && !isStatus
 }
 
-// recordsHandovers reports whether the handover column marks handovers, or states that there were none.
+func (s *scanner) marksHandovers() bool {
+	return s.filled[colHandover] || s.allRoles == nil && s.filled[colOperator]
+}
+
+// recordsHandovers reports whether a column marks handovers, or the handover column states that there were none.
 func (s *scanner) recordsHandovers() bool {
-	return s.filled[colHandover] || len(s.handovers) > 0 && len(s.unknownHandoverValues()) == 0
+	return s.marksHandovers() || len(s.handovers) > 0 && !s.hasHandoverValue[handoverOther]
 }
 
-// warnAboutUnknownHandovers warns if the handover column that the user chose has no effect.
+// warnAboutUnknownHandovers warns if the handover column that the user chose has unknown values, and neither a known word nor a flag says
+// which values mark a handover. The value 1 does not prevent the warning, because it may be the ID of one human agent among others.
 func (s *scanner) warnAboutUnknownHandovers() {
 	const maxShown = 10
-	values := s.unknownHandoverValues()
-	if !s.given[colHandover] || len(values) == 0 {
+	has := &s.hasHandoverValue
+	if !s.given[colHandover] || !has[handoverOther] || has[handoverWord] || has[handoverGiven] || s.starMarksHandovers() {
 		return
 	}
 	c := s.column(colHandover)
 	mayBeText := c.mostly(looksLikeSentence) || textNames.has(c) || questionNames.has(c) || answerNames.has(c) || userNames.has(c)
 	var shown []string
-	for _, v := range values {
-		if !mayBeText && !mayBePersonal(v) && len(shown) < maxShown {
+	for _, v := range slices.Sorted(maps.Keys(s.handovers)) {
+		if s.handovers[v] == handoverOther && !mayBeText && !mayBePersonal(v) && len(shown) < maxShown {
 			shown = append(shown, display(v))
 		}
 	}
 	examples := ""
 	if shown != nil {
-		examples = " Its values include " + strings.Join(shown, ", ") + "."
+		examples = " They include " + strings.Join(shown, ", ") + "."
 	}
-	s.warn("Column %s has no value that is known to mark a handover.%s Add --role VALUE=operator for each value that marks a handover.",
-		display(c.name), examples)
+	const ifAgents = "If they are human agents or the times of their assignment, add --role '*=operator'"
+	remedy := ifAgents + ". Otherwise, add"
+	if star := s.givenRoles[anyOther]; star != roleUnknown && star != roleOperator {
+		remedy = "Add" // the star already stands for another role
+	} else if !has[handoverNone] {
+		remedy = ifAgents + ", and --role VALUE=skip for the value that stands for none. Otherwise, add"
+	}
+	s.warn("Column %s has values that are not known to mark a handover.%s %s --role VALUE=operator for each value that marks a handover.",
+		display(c.name), examples, remedy)
 }

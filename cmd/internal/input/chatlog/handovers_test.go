@@ -10,6 +10,7 @@ import (
 )
 
 func TestRoleFlagNamesHandoverValues(t *testing.T) {
+	const anyValue = "column handover=x,role *=operator"
 	for _, test := range []struct{ name, table, flags, want string }{
 		{"a recognized column", chatTable("role,status", "user,ok bot,TO_DESK", "user,ok bot,ok"), "role to_desk=operator", "c0"},
 		{"beside known values", chatTable("role,x", "user,a", "user,b", "user,escalated"), "column handover=x,role b=operator", "c1c2"},
@@ -19,6 +20,22 @@ func TestRoleFlagNamesHandoverValues(t *testing.T) {
 		{"a role in another column", chatTable("role,status", "user,desk desk,"), "role desk=operator", ""},
 		{"a numeric role", chatTable("role,x", "user,0 0,0", "user,1"), "column handover=x,role 0=operator", "c1"},
 		{"all other roles", chatTable("role,x", "user,ok Ann,ok"), "column handover=x,role *=operator", ""},
+		{"names", chatTable("role,x", "user,Ann bot,Ann", "user, bot,", "user, bot,Bob"), anyValue, "c0c2"},
+		{"IDs", chatTable("role,x", "user,1", "user,0", "user,27", "user,-1"), anyValue, "c0c2"},
+		{"times", chatTable("role,x", "user,-", "user,2025-03-01T11:05:00", "user,0001-01-01T00:00:00Z"), anyValue, "c1"},
+		{
+			"placeholders",
+			chatTable("role,x", "user,Ann", "user,-- user,— user,N/A user,#N/A user,(none) user,NaT user,Unassigned user,no user,Bot"),
+			anyValue, "c0",
+		},
+		{"a placeholder that a flag names", chatTable("role,x", "user,Queue", "user,Ann"), anyValue + ",role queue=skip", "c1"},
+		{"names of which a flag names one", chatTable("role,x", "user,", "user,Ann", "user,Bob"), anyValue + ",role Ann=operator", "c1c2"},
+		{"names in both columns", chatTable("role,x", "user, bot,", "user,Ann Ann,Ann"), anyValue, "c1"},
+		{"a name only in a row that is no message", chatTable("role,x", "user, bot,", "user, event,Ann"), anyValue, "c1"},
+		{"known statuses", chatTable("role,x", "user, bot,solved", "user, bot,escalated"), anyValue, "c1"},
+		{"given statuses", chatTable("role,x", "user, bot,ok", "user,desk Ann,"), anyValue + ",role desk=operator", "c1"},
+		{"names beside questions", chatTable("question,answer,x", "a,a,-", "a,a,Ann"), anyValue, "c1"},
+		{"an operator column", chatTable("question,answer,x,escalated", "a,a,-,no", "a,a,Ann,no", "a,a,,yes"), "column operator=x", "c1c2"},
 	} {
 		t.Run(test.name, func(t *testing.T) {
 			chats := ""
@@ -33,21 +50,39 @@ func TestRoleFlagNamesHandoverValues(t *testing.T) {
 }
 
 func TestHandoverFlagsWithoutEffectCauseAWarning(t *testing.T) {
-	const remedy = " Add --role VALUE=operator for each value that marks a handover."
-	table := chatTable("role,text,x", "user,secret,ok bot,secret,TO_DESK bot,secret,ann@example.com")
-	for flag, want := range map[string]string{
-		"column handover=x":    "Column x has no value that is known to mark a handover. Its values include TO_DESK, ok." + remedy,
-		"column handover=text": "Column text has no value that is known to mark a handover." + remedy,
+	const (
+		unknown  = " has values that are not known to mark a handover."
+		ifAgents = " If they are human agents or the times of their assignment, add --role '*=operator'"
+		byValue  = " --role VALUE=operator for each value that marks a handover."
+		isFull   = ifAgents + ", and --role VALUE=skip for the value that stands for none. Otherwise, add" + byValue
+	)
+	table := chatTable("role,text,x,y", "user,secret,ok,- bot,secret,TO_DESK,1 bot,secret,ann@example.com,7")
+	for flags, want := range map[string]string{
+		"column handover=x":                 "Column x" + unknown + " They include TO_DESK, ok." + isFull,
+		"column handover=x,role *=operator": "Column x" + unknown + " They include TO_DESK, ok." + isFull,
+		"column handover=text":              "Column text" + unknown + isFull,
+		"column handover=y":                 "Column y" + unknown + " They include 7." + ifAgents + ". Otherwise, add" + byValue,
+		"column handover=y,role *=user":     "Column y" + unknown + " They include 7. Add" + byValue,
 		"role TO_DESK=operator": "Column x appears to mark handovers, which are not counted. To count them, add --column handover=x. " +
 			"Otherwise, add --column handover=.",
+		"column operator=y": "Column y has no effect, because it has values only in rows that no human agent can have written. " +
+			"If it marks handovers, add --column handover=y --role '*=operator'. Otherwise, add --column operator=.",
+		"column handover=y,role *=operator":              "",
+		"column handover=x,role *=operator,role ok=skip": "",
 	} {
-		require.Equal(t, []string{want}, readText(t, table, flag).Summary.Warnings)
+		require.Equal(t, want, strings.Join(readText(t, table, strings.Split(flags, ",")...).Summary.Warnings, "\n"), flags)
 	}
+}
+
+func TestPlaceholderInTheOperatorColumnIsNoHumanAgent(t *testing.T) {
+	log := readText(t, chatTable("role,x", "0,- 1,- 1,1"), "column operator=x", "role 0=user", "role 1=bot")
+	require.Equal(t, "c0: user(c0)@0 bot@10 operator@20\n", transcript(eventsOf(t, log)))
 }
 
 func TestSummarySaysWhetherTheLogCanShowHandovers(t *testing.T) {
 	for chat, want := range map[string]bool{
 		"user, bot,": false, "user,0 bot,open": false, "user, bot,false": true, "user,open bot,true": true, "user, operator,": true,
+		"user,- bot,-": true,
 	} {
 		require.Equal(t, want, readText(t, chatTable("role,x", chat), "column handover=x").Summary.HasHandovers, chat)
 	}

@@ -167,6 +167,11 @@ func (s *scanner) warnAboutUnusedSkips() {
 	for _, c := range s.kinds {
 		maps.Copy(seen, c.skipped)
 	}
+	for _, c := range slices.Concat(s.of[colHandover], s.of[colOperator]) {
+		for _, v := range c.values {
+			seen[roleKey(v)] = true
+		}
+	}
 	for _, key := range slices.Sorted(maps.Keys(s.givenRoles)) {
 		if s.givenRoles[key] == roleSkip && !seen[key] {
 			s.warn("No row has the role or kind %s, which --role skips. If a column has this value, add --column kind=NAME.", display(key))

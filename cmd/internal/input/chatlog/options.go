@@ -15,7 +15,7 @@ type Options struct {
 	// Columns maps a meaning, such as "chat", to the name or number of a column. An empty name turns the meaning off.
 	Columns map[string]string
 	// Roles maps a value of the role column, or a kind of row, to "user", "bot", "operator" or "skip". A value of the handover column
-	// marks a handover if it maps to "operator".
+	// marks a handover if it, or "*", maps to "operator".
 	Roles map[string]string
 
 	DateOrder times.Order    // order of day and month, if the dates do not reveal it

@@ -28,7 +28,9 @@ type scanner struct {
 	allRoles          *roleTable // nil if each row is a question with its answer
 	times, answerTime *times.Column
 	fallbackIntents   memo[bool]
-	handovers         memo[bool]
+	nobodies          memo[bool] // the results of namesNobody for the operator column
+	handovers         memo[handoverValue]
+	hasHandoverValue  [numHandoverValues]bool
 	handoverCodes     bool // see hasHandoverCodes
 
 	filled     [numMeanings]bool // a cell had a usable value
@@ -40,7 +42,7 @@ type scanner struct {
 func newScanner(l *layout, o Options) *scanner {
 	s := &scanner{
 		layout: l, times: times.NewColumn(o.Zone, o.DateOrder), answerTime: times.NewColumn(o.Zone, o.DateOrder),
-		fallbackIntents: memo[bool]{}, handovers: memo[bool]{}, handoverCodes: l.hasHandoverCodes(),
+		fallbackIntents: memo[bool]{}, nobodies: memo[bool]{}, handovers: memo[handoverValue]{}, handoverCodes: l.hasHandoverCodes(),
 	}
 	if l.roles != nil {
 		s.allRoles = newRoleTable(l.roles.column, l.roles.recipient, l.givenRoles)
@@ -201,10 +203,6 @@ func (s *scanner) scanDetails(row rows.Row, e *entry) {
 		s.count(colAutomated, cell, ok)
 		e.set(isAutomated, automated)
 		e.set(isManual, ok && !automated)
-	}
-	if isSet(s.column(colOperator).cell(row)) {
-		e.flags |= isManual
-		s.filled[colOperator] = true
 	}
 	s.scanHandover(row, e)
 	for _, c := range s.of[colIntent] {

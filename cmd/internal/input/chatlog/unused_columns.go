@@ -79,7 +79,7 @@ func (s *scanner) warnAboutUnusedOutcomes(messages []rows.Row) {
 				display(candidates[i].name), what, columnFlag(m, candidates[i]), m)
 		}
 	}
-	if !s.given[colHandover] && !s.filled[colHandover] {
+	if !s.given[colHandover] && !s.marksHandovers() {
 		candidates = slices.Concat(candidates, s.of[colIntent])
 		suggest(colHandover, "handovers", func(c *column) bool {
 			// In a column of kinds, --role only says that a kind is a message.
