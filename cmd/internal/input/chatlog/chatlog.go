@@ -45,6 +45,7 @@ func Read(ctx context.Context, in io.Reader, o Options) (*Log, error) {
 	if err := scanAll(ctx, r, s); err != nil {
 		return nil, err
 	}
+	s.fileStarts = r.FileStarts()
 	log := &Log{Summary: Summary{Format: r.Format(), Rows: s.rows, Skipped: map[string]int{}}, timings: timingsByBot{}}
 	for reason, n := range r.Skipped() {
 		log.Summary.Rows += n
@@ -97,7 +98,7 @@ func fill(ctx context.Context, log *Log, s *scanner, o Options) error {
 		log.csatScale = c.csat.points
 	}
 	a := &assembler{
-		log: log, options: o, pairs: s.allRoles == nil, hasUsers: s.filled[colUser], lacksIDs: s.lacksIDs(),
+		log: log, options: o, pairs: s.allRoles == nil, hasUsers: s.filled[colUser], lacksIDs: s.lacksIDs() && !c.filesAreChats,
 		timeouts: o.Session.TimeoutsByChannel(), direction: c.order.direction(s.nested),
 		reversed: c.order.reversed(s.nested), usePositions: c.order.positionsAgree(s.column(colPosition) == nil),
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strconv"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/chatlog/rows"
 	"github.com/bot-exporter/bot-exporter/cmd/internal/input/spool"
@@ -18,6 +19,7 @@ type converter struct {
 	order         orderDetector
 	byChat        spool.Sorter
 	keepInternal  bool // internal rows count as messages, because the table has no others
+	filesAreChats bool // see findChatFiles
 	anyHandover   bool // see starMarksHandovers
 
 	convertedRows int
@@ -75,6 +77,9 @@ func newConverter(s *scanner, summary *Summary) (*converter, error) {
 	if err := c.chooseScales(); err != nil {
 		return nil, err
 	}
+	if err := c.findChatFiles(); err != nil {
+		return nil, err
+	}
 	err := c.keepInternalIfNecessary()
 	return c, err
 }
@@ -118,6 +123,9 @@ func (c *converter) chooseScales() error {
 // interpret decodes an entry, and resolves its role and time. It returns the reason why the row is skipped, if it is.
 func (c *converter) interpret(record []byte, e *entry) (reason string, hasTime bool) {
 	e.decode(record)
+	if c.filesAreChats {
+		e.chat = "file:" + strconv.Itoa(c.fileOf(e))
+	}
 	if c.allRoles != nil {
 		e.role = roleOfRow(c.allRoles.values[e.roleValue], e)
 	}

@@ -31,7 +31,8 @@ func describe(c *converter, a *assembler) {
 	_, timedAnswers := a.log.timings.total()
 	s.HasResponseTimes = timedAnswers > 0
 	s.AlwaysAnswered = a.pairs && c.withoutAnswer == 0
-	s.RowsAreChats = a.pairs && !c.filled[colChat] && !c.filled[colUser]
+	s.RowsAreChats = a.pairs && !c.filled[colChat] && !c.filled[colUser] && !c.filesAreChats
+	s.FilesAreChats = c.filesAreChats
 	for m := range numMeanings {
 		if note, used := noteOn(m, c, a); used {
 			s.Columns = append(s.Columns, Column{Meaning: m.String(), Name: c.nameOf(m), Note: note})
@@ -138,7 +139,7 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 
 func addWarnings(c *converter, a *assembler) {
 	switch {
-	case c.lacksIDs():
+	case a.lacksIDs:
 		c.warn("No column identifies the chat or the user, so a pause of 30 minutes starts a new chat, and simultaneous chats count as one. " +
 			"If there is such a column, add --column chat=NAME.")
 	case c.summary.RowsAreChats:

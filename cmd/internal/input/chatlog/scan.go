@@ -22,6 +22,8 @@ type scanner struct {
 	record  []byte
 	rows    int
 
+	fileStarts []int // see rows.Reader.FileStarts
+
 	previous                entry
 	replies, undatedReplies int
 

@@ -32,6 +32,8 @@ type Summary struct {
 	AlwaysAnswered bool `json:"always_answered"` // each row is a question with its answer, and no answer is missing
 	RowsAreChats   bool `json:"rows_are_chats"`  // nothing connects the rows, so each question counts as a chat
 
+	FilesAreChats bool `json:"files_are_chats,omitempty"` // the table consists of concatenated files, which stand in for chat IDs
+
 	First time.Time `json:"first"` // time of the first event
 	Last  time.Time `json:"last"`  // time of the last event
 }
@@ -69,6 +71,9 @@ func (s *Summary) Lines() []string {
 	lines = appendList(lines, "Unused columns", s.Unused, display)
 	lines = appendList(lines, "Roles", s.Roles, Role.describe)
 	lines = appendList(lines, "Kinds", s.Kinds, Kind.describe)
+	if s.FilesAreChats {
+		lines = append(lines, "No column identifies the chat, so each of the combined files counts as a separate chat.")
+	}
 	for _, reason := range slices.Sorted(maps.Keys(s.Skipped)) {
 		lines = append(lines, fmt.Sprintf("Skipped %s: %s.", countRows(s.Skipped[reason]), reason))
 	}

@@ -38,6 +38,7 @@ type csvReader struct {
 	row, other    []string
 
 	rows, badRows, firstBadLine int
+	headerLines                 []int // the first line, and the lines that repeat the header
 }
 
 func newCSVReader(t *table, sample []byte, complete bool, in io.Reader) (*csvReader, error) {
@@ -60,7 +61,10 @@ func newCSVReader(t *table, sample []byte, complete bool, in io.Reader) (*csvRea
 		l.width = len(l.header)
 		t.columns = t.columns[:len(l.header)]
 	}
-	return &csvReader{table: t, layout: l, in: in, buf: sample, data: sample[l.offset:], atEOF: complete, line: line, record: r, trial: r}, nil
+	return &csvReader{
+		table: t, layout: l, in: in, buf: sample, data: sample[l.offset:], atEOF: complete, line: line, record: r, trial: r,
+		headerLines: []int{1},
+	}, nil
 }
 
 func (c *csvReader) next() (Row, error) {
@@ -86,6 +90,7 @@ func (c *csvReader) next() (Row, error) {
 		case isRule(cells):
 		case c.isHeader(cells):
 			c.skipped[skipRepeatedHeader]++
+			c.headerLines = append(c.headerLines, line)
 		case c.isNote(cells):
 			c.skipped[skipNote]++
 		case !balanced:

@@ -23,6 +23,7 @@ type jsonStream struct {
 	key     []byte   // key of the current record in such a list
 
 	signature signature
+	listLines []int // lines on which a list of records starts
 
 	lines             bool  // whether each line is a record, so that a damaged line can be skipped
 	start             int64 // offset in the input at which the decoder started
@@ -122,6 +123,7 @@ func (s *jsonStream) enter() error {
 		s.keyed = token.Kind() == '{'
 		s.key = s.key[:0]
 		s.entered = true
+		s.listLines = append(s.listLines, s.input.lineAt(s.offset()))
 	}
 	return err
 }

@@ -70,6 +70,7 @@ type table struct {
 	hasHeader bool
 	nested    bool
 	skipped   map[string]int
+	starts    func() []int // see Reader.FileStarts
 }
 
 // NewReader detects the layout of in, which must already be decompressed and converted from UTF-16. Text that is not valid UTF-8 is
@@ -91,6 +92,7 @@ func NewReader(in io.Reader) (*Reader, error) {
 	if startsWithJSON(sample) {
 		j, err := newJSONReader(&r.table, sample, in)
 		r.next = j.next
+		r.starts = func() []int { return j.stream.listLines }
 		return r, err
 	}
 	c, err := newCSVReader(&r.table, sample, complete, in)
@@ -98,6 +100,7 @@ func NewReader(in io.Reader) (*Reader, error) {
 		return nil, err
 	}
 	r.next = unpacking(&r.table, c.next)
+	r.starts = func() []int { return c.headerLines }
 	return r, nil
 }
 
@@ -124,6 +127,10 @@ func (r *Reader) Separator() byte { return r.delimiter }
 
 // Skipped returns the number of rows skipped so far, by reason.
 func (r *Reader) Skipped() map[string]int { return r.skipped }
+
+// FileStarts returns the lines so far at which a file appears to start, if the input consists of concatenated files. These are the first
+// line and each repeated header, or the start of each JSON list of rows.
+func (r *Reader) FileStarts() []int { return r.starts() }
 
 // Nested reports whether the rows are messages nested in chats. If so, the keys of the enclosing objects are columns with the prefix
 // "chat.", and the column "chat.#" is the number of the chat in the file.
