@@ -11,7 +11,7 @@ import (
 type chatStats struct {
 	chats          int // chats in which a user wrote
 	answeredChats  int // those in which somebody else wrote too
-	openEndedChats int // those without a human agent in which the user wrote last
+	openEndedChats int // those without a human agent or a handover in which the user wrote last
 	swappedChats   int // those that end with an answer followed by its question
 	sharedChats    int // those in which several users wrote
 	anonymousChats int // those in which no row names a user
@@ -37,12 +37,17 @@ type kindStats struct {
 // add counts the messages of one chat. Their user is anonymous if no row names a user.
 func (s *chatStats) add(chat []entry, pairs bool, anonymous string) {
 	before := s.messages
+	// A table can mark a handover and omit the human agent, so the user seems to get no more answers.
+	isHandedOver := slices.ContainsFunc(chat, marksHandover)
 	for rest := chat; len(rest) > 0; {
 		n := 1
 		for n < len(rest) && rest[n].role == rest[0].role {
 			n++
 		}
 		s.addTurn(rest[:n], rest[n:])
+		if isHandedOver && rest[0].role == roleUser {
+			s.turns[roleUser] += n - 1
+		}
 		rest = rest[n:]
 	}
 	questions := s.messages[roleUser] - before[roleUser]
@@ -58,7 +63,7 @@ func (s *chatStats) add(chat []entry, pairs bool, anonymous string) {
 		s.sharedChats++
 	}
 	last := &chat[len(chat)-1]
-	if last.role == roleUser && s.messages[roleOperator] == before[roleOperator] {
+	if last.role == roleUser && s.messages[roleOperator] == before[roleOperator] && !isHandedOver {
 		s.openEndedChats++
 	}
 	if questions == len(chat) {
@@ -82,6 +87,9 @@ func (s *chatStats) addTurn(turn, rest []entry) {
 		m := &turn[i]
 		s.unknownKinds[m.unknownKind].messages++
 		hasOneKind = hasOneKind && m.unknownKind == last.unknownKind
+		if m.role == roleBot && i > 0 && m.at-turn[i-1].at >= visitGap {
+			s.turns[roleBot]++ // a broadcast or a reminder
+		}
 		if m.is(isFallback) {
 			s.fallbacks++
 		}

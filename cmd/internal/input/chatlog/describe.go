@@ -138,13 +138,14 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 }
 
 func addWarnings(c *converter, a *assembler) {
+	const withoutIDs = "No column identifies the chat or the user, so %s. If there is such a column, add --column chat=NAME. " +
+		"Otherwise, add --column chat=."
 	switch {
+	case c.given[colChat] && c.column(colChat) == nil: // the user has confirmed that there is no such column
 	case a.lacksIDs:
-		c.warn("No column identifies the chat or the user, so a pause of 30 minutes starts a new chat, and simultaneous chats count as one. " +
-			"If there is such a column, add --column chat=NAME.")
+		c.warn(withoutIDs, "a pause of 30 minutes starts a new chat, and simultaneous chats count as one")
 	case c.summary.RowsAreChats:
-		c.warn("No column identifies the chat or the user, so each row counts as one chat. " +
-			"If there is such a column, add --column chat=NAME.")
+		c.warn(withoutIDs, "each row counts as one chat")
 	}
 	if c.undatedReplies > 0 {
 		c.warn("%d of %d nested replies have no time. They get the time of the previous message, and count as immediate.",

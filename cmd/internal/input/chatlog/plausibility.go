@@ -16,6 +16,8 @@ const (
 	maxBotMessagesPerTurn  = 3
 	minSurplusMessages     = 5 // a few consecutive messages say nothing about a small table
 
+	maxBotOnlyChatsPerUnanswered = 2 // above this ratio, the chats in which only the bot wrote are no sign of a mistake
+
 	maxLostShare        = 0.05 // rows that could not be used, of those that may be messages
 	maxSkippedTextShare = 0.75 // rows with text that are skipped for their role or kind, of all rows with text
 	maxAnonymousShare   = 0.9  // chats without a value in a user column that was recognized
@@ -80,7 +82,11 @@ func (r resultCheck) checkSides() {
 	if r.summary.Skipped[skipInternal] > 0 && r.answeredChats == 0 {
 		remedy += " If skipped rows are messages, add --column kind= --column hidden=."
 	}
-	all := r.chats + r.botOnlyChats
+	// A wrong chat column separates questions from their answers. Far more chats with only the bot are broadcasts or greetings.
+	all := r.chats
+	if !exceeds(r.botOnlyChats, r.chats-r.answeredChats, maxBotOnlyChatsPerUnanswered) {
+		all += r.botOnlyChats
+	}
 	switch {
 	case r.chats == 0:
 		r.warn("No message is from a user. %s", remedy)

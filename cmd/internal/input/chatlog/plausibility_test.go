@@ -56,6 +56,17 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 		{"half of the chats unanswered", chatTable("role", "user bot", "user"), "", ""},
 		{"a last word to a human agent", chatTable("role", "user bot operator user"), "", ""},
 		{"a few consecutive messages", chatTable("role", repeat("user ", 5)+repeat("bot ", 5)), "", ""},
+		{"a broadcast", chatTable("role", "bot", "bot", "bot", "bot user bot", "user"), "", ""},
+		{"handovers without human agents", chatTable("role,escalated", "user,no bot,yes "+repeat("user,no ", 6)), "", ""},
+		{
+			"repeated broadcasts",
+			withChatIDs(append(slices.Repeat([]string{timedRows(0, "bot", 1800, "bot", 3600, "bot", 5400, "bot")}, 5), timedRows(0, "user", 1, "bot"))),
+			"", "",
+		},
+		{
+			"a broadcast and missing answers", chatTable("role", append(slices.Repeat([]string{"bot"}, 5), "user bot", "user", "user")...),
+			"In 2 of 3 chats, only one side wrote", "",
+		},
 		{"answers in three parts", chatTable("role", repeat("user bot bot bot ", 4)), "", ""},
 		{
 			"swapped roles", chatTable("role,x", "bot,in user,out", "bot,in user,out", "user,in bot,out"),
@@ -191,6 +202,10 @@ func TestImplausibleResultsCauseAWarningThatItsFlagClears(t *testing.T) {
 			"no IDs", "time,role,x\n1740823200,user,a\n1740823201,bot,a\n",
 			"No column identifies the chat or the user, so a pause of 30 minutes starts a new chat, and simultaneous chats count as one",
 			"column chat=x",
+		},
+		{
+			"no IDs for questions and answers", "time,question,answer\n1740823200,a,a\n",
+			"No column identifies the chat or the user, so each row counts as one chat", "column chat=",
 		},
 	} {
 		warnings := readText(t, test.table).Summary.Warnings
