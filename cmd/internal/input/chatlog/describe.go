@@ -137,6 +137,12 @@ func noteOn(m meaning, c *converter, a *assembler) (note string, used bool) {
 	return note, c.filled[m]
 }
 
+const fallbackRemedy = "To count other values, such as an intent called unknown, export a column that is true for them, " +
+	"and add --column fallback=NAME."
+
+// expectedValues completes the warning about the unreadable values of a column.
+var expectedValues = map[meaning]string{colFallback: " A fallback column must be true or false. " + fallbackRemedy}
+
 func addWarnings(c *converter, a *assembler) {
 	const withoutIDs = "No column identifies the chat or the user, so %s. If there is such a column, add --column chat=NAME. " +
 		"Otherwise, add --column chat=."
@@ -157,6 +163,9 @@ func addWarnings(c *converter, a *assembler) {
 	if c.fallbackMarks > 0 && !c.summary.HasFallbacks {
 		c.warn("A fallback is marked in %s, but no message of the bot follows, so the fallback rate is unknown. "+
 			"To ignore the marks, add --column fallback= --column intent=.", countRows(c.fallbackMarks))
+	}
+	if intent := c.column(colIntent); intent != nil && c.given[colIntent] && !c.filled[colIntent] && !c.summary.HasFallbacks {
+		c.warn("Column %s marks no fallbacks, because none of its values contains the word fallback. %s", display(intent.name), fallbackRemedy)
 	}
 	answers, timedAnswers := a.log.timings.total()
 	if exceeds(a.earlyAnswers, answers, maxLostShare) && timedAnswers > 0 {
@@ -180,7 +189,8 @@ func addWarnings(c *converter, a *assembler) {
 	}
 	for m := range numMeanings {
 		if n := c.unreadable[m]; n > 0 {
-			c.warn("Column %s has an unreadable value in %s. These values are ignored.", display(c.column(m).name), countRows(n))
+			c.warn("Column %s has an unreadable value in %s. These values are ignored.%s",
+				display(c.column(m).name), countRows(n), expectedValues[m])
 		}
 	}
 }

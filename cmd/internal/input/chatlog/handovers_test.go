@@ -93,3 +93,13 @@ func TestFallbacksAreUnknownIfNoMarkReachesAMessage(t *testing.T) {
 		require.Equal(t, want, readText(t, chatTable("role,fallback", chat)).Summary.HasFallbacks, chat)
 	}
 }
+
+func TestOwnFallbackValuesCauseAWarningThatNamesTheCause(t *testing.T) {
+	table := chatTable("role,x", "user,unknown bot,")
+	for flag, want := range map[string]string{
+		"column fallback=x": "Column x has an unreadable value in 1 row. These values are ignored. A fallback column must be true or false. ",
+		"column intent=x":   "Column x marks no fallbacks, because none of its values contains the word fallback. ",
+	} {
+		require.Equal(t, []string{want + fallbackRemedy}, readText(t, table, flag).Summary.Warnings)
+	}
+}

@@ -27,7 +27,7 @@ func (l *layout) findAuthors() error {
 		}
 		if roles == nil {
 			return l.refuse("cannot tell who wrote each message; add --column role=NAME, or --column question=NAME --column answer=NAME " +
-				"if each row has a question and its answer")
+				"if each row has a question and its answer. If each row is a whole chat, export the messages instead")
 		}
 		l.roles = roles
 		l.use(colRole, roles.column, roles.recipient)
