@@ -53,7 +53,7 @@ type broker struct {
 func startBroker(t *testing.T) *broker {
 	t.Helper()
 	b := &broker{Process: natstest.StartProcess(t)}
-	nc, err := nats.Connect(b.URL(), nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond))
+	nc, err := nats.Connect(b.URL(), nats.MaxReconnects(-1), nats.ReconnectWait(50*time.Millisecond), nats.IgnoreAuthErrorAbort())
 	require.NoError(t, err)
 	t.Cleanup(nc.Close)
 	b.js, err = jetstream.New(nc, jetstream.WithDefaultTimeout(proctest.Timeout))

@@ -105,6 +105,13 @@ func TestNATSBridgeCountsNewEventsOnceAndInOrderAcrossCrashes(t *testing.T) {
 	assert.NotContains(t, bridge.Out.String()+bridge.Err.String(), "Sample")
 	assert.Equal(t, (chats+1)*len(ownChat), b.count(t, "SUPPORT"), "the source stream must keep its messages")
 
+	b.requireChatsCountedOnce(t, chats)
+}
+
+// requireChatsCountedOnce checks that the events stream contains exactly the given number of chats,
+// in order, and that an exporter counts them.
+func (b *broker) requireChatsCountedOnce(t *testing.T, chats int) {
+	t.Helper()
 	var types strings.Builder
 	for _, m := range b.stored(t, 1) {
 		var e translatedEvent

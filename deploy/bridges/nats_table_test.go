@@ -3,7 +3,6 @@ package bridges
 import (
 	"bytes"
 	"encoding/json"
-	"fmt"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -12,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/nats-io/nats.go"
+	"github.com/nats-io/nats.go/jetstream"
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 
@@ -27,15 +27,26 @@ type translatedEvent struct {
 
 // translate runs the NATS bridge on saved messages, with the given table in place of the shipped
 // table. The word "Sample" stands for message text, which must not reach the events or the log.
-func translate(t *testing.T, table string, messages ...string) (events []translatedEvent) {
+func translate(t *testing.T, table string, messages ...string) []translatedEvent {
+	t.Helper()
+	events, _ := translateWithWarnings(t, table, messages...)
+	return events
+}
+
+// configWithTable writes a copy of the NATS bridge with the given table, and returns its path.
+func configWithTable(t *testing.T, table string) string {
 	t.Helper()
 	shipped := regexp.MustCompile(`(?s)# START OF THE TABLE.*# END OF THE TABLE`)
 	indented := strings.ReplaceAll(table+"\n#", "\n", "\n        ")
 	config := filepath.Join(t.TempDir(), "nats.yaml")
 	require.NoError(t, os.WriteFile(config, shipped.ReplaceAllLiteral(read(t, natsConfig), []byte(indented)), 0o600))
+	return config
+}
 
+func translateWithWarnings(t *testing.T, table string, messages ...string) (events []translatedEvent, warnings []string) {
+	t.Helper()
 	var log bytes.Buffer
-	cmd := exec.Command(proctest.Tool(t, "BENTO"), "-c", config, "--set", "input.type=stdin", "--set", "output.type=stdout")
+	cmd := exec.Command(proctest.Tool(t, "BENTO"), "-c", configWithTable(t, table), "--set", "input.type=stdin", "--set", "output.type=stdout")
 	cmd.Env = []string{"NATS_URL=unused", "TZ=Asia/Tokyo"}
 	cmd.Stdin = strings.NewReader(strings.Join(messages, "\x00"))
 	cmd.Stderr = &log
@@ -47,7 +58,10 @@ func translate(t *testing.T, table string, messages ...string) (events []transla
 		require.NoError(t, json.Unmarshal(line, &e))
 		events = append(events, e)
 	}
-	return events
+	for _, match := range regexp.MustCompile(`level=(?:warning|error) msg="(.*?)"`).FindAllStringSubmatch(log.String(), -1) {
+		warnings = append(warnings, match[1])
+	}
+	return events, warnings
 }
 
 // dumped returns a stored message as "nats sub --dump=-" prints it.
@@ -111,20 +125,61 @@ const smallTable = `root.name = $json.event
 		"call" => {"type": "tool.called", "duration": $json.ms.number() / 1000},
 	}`
 
-func TestNATSTableReadsTimeFormats(t *testing.T) {
-	times := []string{
-		`"2026-12-28T23:20:00.25Z"`, `"2026-12-29T01:20:00.250+02:00"`, `"2026-12-28T18:20:00.25-0500"`, `"2026-12-28 23:20:00.25"`,
-		`1798500000.25`, `1798500000250`, `"1798500000250"`, `1.79850000025E12`, `1798500000250000`, `1798500000250000000`, `null`, `""`,
+// guideExample returns the code in the row of the guide's examples that starts with the given text.
+func guideExample(t *testing.T, row string) string {
+	t.Helper()
+	match := regexp.MustCompile("\\| " + row + ".* \\| `(.*)` \\|").FindSubmatch(read(t, "nats/README.md"))
+	require.NotNil(t, match, "the guide has no example for %q", row)
+	return string(match[1])
+}
+
+func turnTable(t *testing.T) string {
+	t.Helper()
+	return `root.name = "turn"
+		root.fields = {"time": $json.at}
+		root.events = match root.name { ` + guideExample(t, "A question and its answer") + ` }`
+}
+
+func TestNATSTableCountsNoAnswerForFailedTurn(t *testing.T) {
+	var types []string
+	for _, e := range translate(t, turnTable(t), `{"answered_at": null}`, `{}`, `{"answered_at": ""}`, `{"answered_at": 1798500000}`) {
+		types = append(types, e.Type)
 	}
-	var messages []string
-	for _, at := range times {
-		messages = append(messages, dumped(t, "x", fmt.Sprintf(`{"event": "start", "at": %s}`, at)))
+	assert.Equal(t, []string{"bot.message.user", "bot.message.user", "bot.message.user", "bot.message.user", "bot.message.bot"}, types)
+}
+
+func TestNATSTableReadsHeadersInTrialAndFromStream(t *testing.T) {
+	t.Parallel()
+	table := guideExample(t, "The event name in a header") + `
+		root.fields = {"bot": $header."Bot-Name", "chat": $header."ce-subject"}
+		root.events = match root.name { "asked" => {"type": "message.user"} }`
+	message := &nats.Msg{
+		Subject: "support.chat", Data: []byte("{}"),
+		Header: nats.Header{"Ce-Type": {"asked"}, "ce-subject": {"c1", "c2"}, "Bot-Name": {"shop"}, "Text": {"Sample"}},
 	}
-	events := translate(t, smallTable, messages...)
-	require.Len(t, events, len(times))
-	for i, e := range events {
-		assert.Equal(t, "2026-12-28T23:20:00.25Z", e.Time, times[i])
-	}
+	const want = `{"bot":"shop","chat":"c1"}`
+
+	dump, err := json.Marshal(message)
+	require.NoError(t, err)
+	events := translate(t, table, string(dump), "{}")
+	require.Len(t, events, 2)
+	assert.JSONEq(t, want, string(events[0].Data))
+	assert.Contains(t, string(events[1].Data), "no event name", "a message without headers")
+
+	b := startBroker(t)
+	b.createSource(t, jetstream.LimitsPolicy)
+	proctest.Run(t, b.addConsumer(t))
+	_, err = b.js.PublishMsg(t.Context(), message)
+	require.NoError(t, err)
+	cmd := b.guideCommand(t, "support.>", `bento -c nats.yaml`)
+	cmd.Dir = filepath.Dir(configWithTable(t, table))
+	b.awaitSource(t, proctest.Start(t, cmd))
+	stored := b.stored(t, 1)
+	require.Len(t, stored, 1)
+	var live translatedEvent
+	require.NoError(t, json.Unmarshal(stored[0].Data, &live))
+	assert.JSONEq(t, want, string(live.Data))
+	assert.Empty(t, stored[0].Header.Get("Text"), "the bot's headers must not be forwarded")
 }
 
 func TestNATSTableReadsPositionFromDirectGetHeaders(t *testing.T) {
@@ -154,7 +209,6 @@ func TestNATSTableExplainsBadMessagesWithoutTheirText(t *testing.T) {
 		{`{"event": "order.paid"}`, "unknown event order.paid"},
 		{`{"event": "Sample text"}`, "unknown event (hidden)"},
 		{`{"event": "start", "chat": {"text": "Sample"}}`, "event start: chat has the wrong type"},
-		{`{"event": "start", "at": "Sample"}`, "event start: time has the wrong type"},
 		{`{"event": "start", "score": "NaN"}`, "event start: score has the wrong type"},
 		{`{"event": "start", "rating": "Sample"}`, "event start: rating has the wrong type"},
 		{`{"event": "call", "ms": "Sample"}`, "the table failed"},

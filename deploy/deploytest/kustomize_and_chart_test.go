@@ -233,6 +233,7 @@ func TestKustomizationsAreValid(t *testing.T) {
 		conform(t, succeeds(t, ".", kustomize, filepath.Join(deploy, dir)))
 	}
 	conform(t, read(t, deploy+"/kubernetes/report.yaml"))
+	conform(t, read(t, deploy+"/kubernetes/bridge.yaml"))
 }
 
 // The example overlay in the manifests' README, together with its patches, must have the documented

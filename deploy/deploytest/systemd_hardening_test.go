@@ -21,23 +21,29 @@ const maxExposure = 1.5
 
 func TestSystemdUnitsAreValidAndHardened(t *testing.T) {
 	for _, name := range []string{"bot-exporter", "bot-exporter-receive", "bot-exporter-report"} {
-		t.Run(name, func(t *testing.T) { checkUnit(t, name, read(t, deploy+"/systemd/"+name+".service")) })
+		t.Run(name, func(t *testing.T) {
+			text := read(t, deploy+"/systemd/"+name+".service")
+			help(t).accepts(t, strings.Fields(execStart.FindStringSubmatch(text)[2]))
+			checkUnit(t, name, text)
+		})
 	}
+	t.Run("bot-exporter-bridge", func(t *testing.T) {
+		checkUnit(t, "bot-exporter-bridge@nats", read(t, deploy+"/systemd/bot-exporter-bridge@.service"))
+	})
 }
+
+// execStart matches the program and the arguments of a unit.
+var execStart = regexp.MustCompile(`(?m)^ExecStart=(\S+) (.*)$`)
 
 func checkUnit(t *testing.T, name, text string) {
 	t.Helper()
-	m := regexp.MustCompile(`(?m)^ExecStart=(\S+) (.*)$`).FindStringSubmatch(text)
-	require.NotNil(t, m)
-	help(t).accepts(t, strings.Fields(m[2]))
-
 	analyze, err := exec.LookPath("systemd-analyze")
 	if err != nil {
 		require.Empty(t, os.Getenv("CI"), "systemd-analyze is not installed")
 		t.Skip("systemd-analyze is not installed")
 	}
 	verified := filepath.Join(t.TempDir(), name+".service") // systemd-analyze requires the program to exist
-	require.NoError(t, os.WriteFile(verified, []byte(strings.ReplaceAll(text, m[1], proctest.Program(t))), 0o600))
+	require.NoError(t, os.WriteFile(verified, []byte(execStart.ReplaceAllString(text, "ExecStart="+proctest.Program(t)+" $2")), 0o600))
 	for _, line := range strings.Split(succeeds(t, ".", analyze, "verify", verified), "\n") {
 		assert.NotContains(t, line, "bot-exporter") // the output also mentions the host's other units
 	}

@@ -1,3 +1,5 @@
+# BENTO LINT DISABLE, because the linter does not allow settings beside the type that a section selects.
+#
 # Translates Dialogflow CX log entries, pushed by Pub/Sub, into bot-exporter events.
 # Run it with: bento -c dialogflow-cx.yaml
 # For setup instructions, see deploy/bridges/dialogflow-cx/README.md.
@@ -104,12 +106,36 @@ pipeline:
             let id = content().hash("sha256").encode("hex")
             root = {"specversion": "1.0", "id": $id, "source": "/dialogflow-cx", "type": "bot.dead_letter", "data": {"error": error()}}
             meta subject = "bot.events.dead.dialogflow-cx." + $id.slice(0, 2)
+    # At startup, Bento copies this file without the output's unselected settings, and fails if the copy lacks their anchor.
+    - noop: &nats {}
 
 output:
-  nats_jetstream:
+  type: fallback
+  nats_jetstream: &nats
     urls: ["${NATS_URL}"]
     subject: ${! @subject }
     headers:
       Content-Type: application/cloudevents+json
       Nats-Msg-Id: ${! json("source") } ${! json("id") }
     max_in_flight: 1 # publish one event at a time, to preserve their order
+  # If NATS is down for two minutes, nats_jetstream closes its connection and never opens another. The bridge then exits
+  # with an error, so that systemd, Kubernetes or Docker restarts it. A new process waits for NATS indefinitely.
+  fallback:
+    - nats_jetstream: *nats
+    - switch:
+        cases:
+          - check: '!@fallback_error.contains("nats: connection closed")'
+            output: {reject: '${! @fallback_error }'}
+          - output:
+              broker:
+                pattern: fan_out_fail_fast
+                outputs:
+                  # An idle bridge notices the closed connection only at its next event, which the sender may not retry.
+                  # This output reconnects and saves that event, but it gets no acknowledgment, so it cannot confirm it.
+                  - nats: *nats
+                  - reject: ${! @fallback_error }
+                    processors:
+                      - log: {level: ERROR, message: Lost the connection to NATS; exiting so that the bridge is restarted}
+                      - sleep: {duration: 2s}
+                      # Bento has no processor that exits. In a container, it is PID 1, which only the second signal ends.
+                      - command: {name: /bin/sh, args_mapping: 'root = ["-c", "kill -KILL $PPID; kill -HUP $PPID"]'}

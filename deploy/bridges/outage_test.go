@@ -1,0 +1,192 @@
+package bridges
+
+import (
+	"bytes"
+	"net"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"strings"
+	"sync"
+	"syscall"
+	"testing"
+
+	"github.com/nats-io/nats.go/jetstream"
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil/proctest"
+)
+
+var refusedOutput = regexp.MustCompile(`nats operation failed: nats: authorization violation.*path=root.output`)
+
+// beginOutage stops NATS, and returns when the outputs of the bridges have closed their connections
+// for good. A client does that after two minutes without a server, or after a server has refused it
+// twice. To save time, a server that refuses Bento takes over the address for a few seconds.
+func (b *broker) beginOutage(t *testing.T, bridges ...*proctest.Process) {
+	t.Helper()
+	b.Kill()
+	host, port, err := net.SplitHostPort(b.Address)
+	require.NoError(t, err)
+	server := exec.Command(proctest.Tool(t, "NATS_SERVER"), "--addr="+host, "--port="+port, "--user=cli", "--pass="+secret)
+	refusing := proctest.Start(t, server)
+	defer refusing.Kill()
+	const connections, refusals = 2, 2
+	for _, bridge := range bridges {
+		bridge.Until("the outputs stop reconnecting", func() bool {
+			return !bridge.Running() || len(refusedOutput.FindAllString(bridge.Out.String(), -1)) >= connections*refusals
+		})
+	}
+}
+
+func (b *broker) endOutage(t *testing.T) {
+	t.Helper()
+	b.Start()
+	b.Until("the test has reconnected", b.js.Conn().IsConnected)
+}
+
+// awaitOutputs waits until both NATS outputs of a bridge are connected.
+func awaitOutputs(bridge *proctest.Process) {
+	bridge.Until("the outputs are connected", func() bool { return strings.Count(bridge.Out.String(), "Output type nats") == 2 })
+}
+
+// All bridges are idle during the outage. Each must store the first request afterward although the
+// sender does not retry it, exit with an error, and work normally after its restart.
+func TestIdleBridgesRecoverFromLongOutage(t *testing.T) {
+	t.Parallel()
+	b := startBroker(t)
+	var runs []*bento
+	var processes []*proctest.Process
+	for i := range platforms {
+		run := platforms[i].run(t, b)
+		runs = append(runs, run)
+		processes = append(processes, run.Process)
+	}
+	b.beginOutage(t, processes...)
+	b.endOutage(t)
+
+	var senders sync.WaitGroup
+	for _, run := range runs {
+		senders.Go(func() {
+			status, _ := run.send([]byte("becomes a dead letter in every bridge"))
+			assert.NotEqual(t, run.accepted(), status, "%s confirmed an event that NATS has not acknowledged", run.name)
+		})
+	}
+	senders.Wait()
+	require.Equal(t, len(runs), b.count(t, "BOT_EVENTS"), "the first request to each bridge must be stored")
+
+	for _, run := range runs {
+		require.NotZero(t, run.ExitCode(), run.name)
+		run.start(t)
+		before := b.count(t, "BOT_EVENTS")
+		for _, body := range fixtures(t, run.name) {
+			status, answer := run.send(body)
+			require.Equal(t, run.accepted(), status, "%s: %s", run.name, answer)
+		}
+		want := bytes.Count(read(t, filepath.Join(run.name, "events.ndjson")), []byte("\n"))
+		assert.Equal(t, want, b.count(t, "BOT_EVENTS")-before, run.name)
+	}
+}
+
+func TestBusyBridgeRestartsOnceAndWaitsForNATS(t *testing.T) {
+	t.Parallel()
+	b := startBroker(t)
+	run := platformNamed(t, "cloudevents").run(t, b)
+	body := fixtures(t, run.name)[0]
+	b.beginOutage(t, run.Process)
+	status, _ := run.send(body)
+	require.NotEqual(t, run.accepted(), status)
+	require.NotZero(t, run.ExitCode())
+
+	run.Process = proctest.Start(t, run.command())
+	run.Until("the bridge waits for NATS", func() bool { return strings.Contains(run.Out.String(), "Failed to connect") })
+	b.endOutage(t)
+	status, answer := run.send(body)
+	assert.Equal(t, run.accepted(), status, answer)
+}
+
+func TestNATSBridgeCountsStreamExactlyAfterLongOutage(t *testing.T) {
+	t.Parallel()
+	for name, idle := range map[string]bool{"idle": true, "busy": false} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			testStreamOutage(t, idle)
+		})
+	}
+}
+
+func testStreamOutage(t *testing.T, idle bool) {
+	b := startBroker(t)
+	b.createSource(t, jetstream.LimitsPolicy)
+	proctest.Run(t, b.addConsumer(t))
+	cmd := b.guideCommand(t, "support.>", `bento -c nats.yaml`)
+	cmd.Args[2] += " --set input.read_until.input.read_until.idle_timeout=8s" // longer than the refusals take
+	bridge := proctest.Start(t, cmd)
+	awaitOutputs(bridge)
+	const chats = 20
+	for chat := range chats / 2 {
+		b.publishChat(t, chat)
+	}
+	if idle {
+		b.awaitSource(t, bridge)
+	}
+	b.beginOutage(t, bridge)
+	b.endOutage(t)
+	for chat := chats / 2; chat < chats; chat++ {
+		b.publishChat(t, chat)
+	}
+
+	require.NotZero(t, bridge.ExitCode())
+	b.awaitSource(t, b.startStreamBridge(t))
+	b.requireChatsCountedOnce(t, chats)
+}
+
+// startPipe runs the command of the systemd drop-in for core NATS.
+func (b *broker) startPipe(t *testing.T) *proctest.Process {
+	t.Helper()
+	command := regexp.MustCompile(`ExecStart=sh -c '(.*)'`).FindSubmatch(read(t, "nats/README.md"))
+	require.NotNil(t, command)
+	path := filepath.Dir(proctest.Tool(t, "NATS_CLI")) + ":" + filepath.Dir(proctest.Tool(t, "BENTO")) + ":" + os.Getenv("PATH")
+	cmd := exec.Command("setsid", "sh", "-c", strings.ReplaceAll(string(command[1]), "%i", "nats"))
+	cmd.Dir = "nats"
+	cmd.Env = []string{"PATH=" + path, "NATS_URL=" + b.URL(), "BRIDGE_SUBJECTS=support.>"}
+	// The nats command never gives up during a real outage, so beginOutage must not refuse it.
+	cmd.Env = append(cmd.Env, "NATS_USER=cli", "NATS_PASSWORD="+secret)
+	pipe := proctest.Start(t, cmd)
+	t.Cleanup(func() { _ = syscall.Kill(-pipe.Pid(), syscall.SIGKILL) })
+	return pipe
+}
+
+func TestCoreNATSPipeRecoversFromLongOutage(t *testing.T) {
+	t.Parallel()
+	b := startBroker(t)
+	publish := func() { require.NoError(t, b.js.Conn().Publish("support.chat", ownEvent("user_message", 1))) }
+	pipe := b.startPipe(t)
+	awaitOutputs(pipe)
+	b.beginOutage(t, pipe)
+	b.endOutage(t)
+	b.Until("the whole pipe exits", func() bool {
+		publish()
+		return !pipe.Running()
+	})
+
+	before := b.count(t, "BOT_EVENTS")
+	b.startPipe(t).Until("the restarted pipe forwards events", func() bool {
+		publish()
+		return b.count(t, "BOT_EVENTS") > before
+	})
+}
+
+// Users pass credentials with --set, so these paths must reach every connection of a bridge.
+func TestSetFlagsReachAllConnections(t *testing.T) {
+	t.Parallel()
+	cmd := exec.Command(proctest.Tool(t, "BENTO"), "-c", natsConfig,
+		"--set", "input.nats_jetstream.auth.user_credentials_file=input.creds",
+		"--set", "output.nats_jetstream.auth.user_credentials_file=output.creds")
+	cmd.Env = []string{"NATS_URL=" + startBroker(t).URL()}
+	bridge := proctest.Start(t, cmd)
+	for _, failure := range []string{`nats_jetstream: .*input\.creds`, `nats_jetstream: .*output\.creds`, `nats: .*output\.creds`} {
+		bridge.Find(regexp.MustCompile(`(Failed to connect to ` + failure + `)`))
+	}
+}
