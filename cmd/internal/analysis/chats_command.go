@@ -60,6 +60,9 @@ func ChatsCommand(app *kingpin.Application) (string, cli.Command) {
 		if err != nil {
 			return 1, err
 		}
+		if in.isChatLog() {
+			rows.HasResponseTimes = in.file.Log.HasResponseTimes
+		}
 		in.closeLastChats(set)
 		in.warnAboutLegacySettings(set)
 		rows.Finish()

@@ -21,6 +21,9 @@ const maxCurrencies = 5
 // Rows is the table of chats. All records stay in memory until the last event, because ratings can still arrive.
 type Rows struct {
 	*Reader
+	// HasResponseTimes is set for a chat log, which may lack the response times of a bot.
+	HasResponseTimes func(bot string) bool
+
 	chats      []*Record
 	unassigned Part            // the totals of the events that belong to no chat
 	cameBack   map[uint32]bool // the session numbers of the chats that had a repeat contact
@@ -105,9 +108,10 @@ func (r *Rows) cells(c *Record, numeric []numericColumn, zone *time.Location) []
 		names[Bot], names[Channel], chatID(c.ID), time.Unix(0, c.Start).In(zone), length, c.Initiator, end.Outcome, cameBack, c.Cause, via,
 		unanswered, end.Mix, end.Topic, names[Topic], names[Agent], names[Tool], names[Language], names[Device], names[Browser], c.Source,
 	}
+	isUntimed := r.HasResponseTimes != nil && !r.HasResponseTimes(names[Bot])
 	for _, column := range numeric {
 		switch v := column.In(c); {
-		case column.name == "csat" && v == 0:
+		case column.name == "csat" && v == 0, column.name == "answer_seconds" && v == 0 && isUntimed:
 			cells = append(cells, "")
 		case column.Billionths:
 			cells = append(cells, decimal(v))
