@@ -181,7 +181,8 @@ func adjustmentNotes(r *verdict.Result) (lines []string) {
 		}
 	}
 	if lines != nil {
-		lines = append(lines, "The comparison gives very active users less weight, leaves out untypical days, and adjusts for the mix of chats.")
+		lines = append(lines,
+			"The comparison gives very active users less weight, leaves out untypical hours and days, and adjusts for the mix of chats.")
 	}
 	const noticeableShare = 0.05
 	if float64(r.Unfinished) > noticeableShare*float64(r.New) {

@@ -5,8 +5,6 @@ import (
 	"fmt"
 	"math"
 	"slices"
-
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 const (
@@ -39,8 +37,7 @@ func (c *comparer) explainAdjustments(k *kpi, t *test) {
 	if limit == 0 || !adjusted {
 		return
 	}
-	values := fmt.Sprintf("%s is %s in the baseline and %s in the release if all chats count equally", k.Name,
-		report.FormatValue(k.Unit, old), report.FormatValue(k.Unit, now))
+	values := fmt.Sprintf("%s is %s in the baseline and %s in the release if all chats count equally", k.Name, k.format(old), k.format(now))
 	hidesHarm := t.Assessment != Worse && k.badDirection()*(now-old) > max(t.Margin, t.Tolerance)
 	if weighted && hidesHarm && c.hasSharedID() {
 		c.doubt(k.Name, "%s. One user ID has many of these chats. Check whether it stands for many people.", values)

@@ -155,10 +155,16 @@ func (b baseline) level(dailyVariance float64) (l level) {
 	return l
 }
 
-// middle returns the median day. Of two middle days, it returns the better day.
-func (b baseline) middle() baseline {
-	sorted := slices.SortedStableFunc(slices.Values(b.days), func(x, y measurement) int {
+func (b baseline) bestFirst() []measurement {
+	return slices.SortedStableFunc(slices.Values(b.days), func(x, y measurement) int {
 		return cmp.Compare(x.value, y.value) * int(b.k.badDirection())
 	})
+}
+
+// middle returns the median day. Of two middle days, it returns the better day.
+func (b baseline) middle() baseline {
+	sorted := b.bestFirst()
 	return baseline{b.k, sorted[(len(sorted)-1)/2:][:1]}
 }
+
+func (b baseline) middleDay() *measurement { return &b.middle().days[0] }

@@ -102,10 +102,12 @@ func (p *periods) countBy(d chats.Dimension) (counts map[string][2]float64, tota
 // isMostlyNew reports whether a value's share of the new period is many times its share of the baseline.
 func isMostlyNew(n, totals [2]float64) bool { return n[1]*totals[0] > unmatchedFactor*n[0]*totals[1] }
 
+func shareChange(n, totals [2]float64) float64 { return n[1]/totals[1] - n[0]/totals[0] }
+
 // isShift reports whether the shares of a value on the two sides differ significantly.
 func isShift(n, totals [2]float64) bool {
 	pooled := (n[0] + n[1]) / (totals[0] + totals[1])
-	return math.Abs(n[1]/totals[1]-n[0]/totals[0]) >= minShiftEvidence*math.Sqrt(pooled*(1-pooled)*(1/totals[0]+1/totals[1]))
+	return math.Abs(shareChange(n, totals)) > minShiftEvidence*math.Sqrt(pooled*(1-pooled)*(1/totals[0]+1/totals[1]))
 }
 
 func (p *period) lastStart() int64 { return p.samples[len(p.samples)-1].Start }

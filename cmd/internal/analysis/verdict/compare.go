@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 const (
@@ -35,6 +36,7 @@ type comparer struct {
 	differs         *difference   // nil if the sides served comparable traffic
 	routing         routing       // nil unless a canary got another mix of users
 	uneven          *unevenCanary // nil if routing is nil
+	outages         outages       // see findSharedOutages
 }
 
 // test is the outcome of comparing one KPI.
@@ -44,6 +46,8 @@ type test struct {
 	undecided      bool    // the change exceeds its sampling error, but the baseline is too short to tell it from a bad day
 	confounded     bool    // the KPI is worse, and it is unclear whether the different traffic is the reason
 	declined       bool    // the KPI is worse than before in the groups that only the canary serves
+	partial        bool    // some hours of the new period are left out
+	readings       string  // describes the two readings of the data, if only one of them shows harm
 	mixMargin      float64 // the margin of error of the adjustment for the mix
 	samplingMargin float64 // the margin of error without the variation between days
 	users          float64 // on the smaller side
@@ -57,6 +61,13 @@ func (k *kpi) harm(t *test) float64 { return k.badDirection() * t.Difference }
 
 // notable returns the size from which a change raises a doubt, although the mix of chats may explain it.
 func (k *kpi) notable(old float64) float64 { return k.scale.severe(old) / 3 }
+
+// isNotablyWorse reports whether a change for the worse is notable, or doubles a rare failure.
+func (k *kpi) isNotablyWorse(old, now float64) bool {
+	harm := k.badDirection() * (now - old)
+	doubles := k.Unit == collectors.UnitRatio && harm >= max(min(old, 1-old), minGreatChange)
+	return harm > k.notable(old) || doubles
+}
 
 // compare judges the group. The budget is its share of the accepted false alarms.
 func (c *comparer) compare(t Tolerances, budget float64) Comparison {
@@ -72,6 +83,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 		c.strata = stratify(c.periods, c.rate(containment, 0), true)
 	}
 	c.ChatsNeeded = max(minUsers, c.Comparison.New)
+	c.outages = c.findSharedOutages(t)
 	kpis := c.kpis(t)
 	// Guards have tolerances so wide that chance rarely exceeds them, so they need no share of their own.
 	others := 1
@@ -96,6 +108,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 	isWorse := slices.ContainsFunc(c.KPIs, func(k Change) bool { return k.Assessment == Worse })
 	if !isWorse && !c.pooled {
 		c.compareGroups(t, budget)
+		c.checkLostUsers()
 	}
 	switch {
 	case isWorse:
@@ -114,34 +127,21 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 
 // compareKPI compares a KPI and records the outcome. It returns a zero test if the KPI is not measured.
 func (c *comparer) compareKPI(k *kpi, alpha float64) test {
-	t, ok := c.testAdjusted(k, alpha)
+	t, ok := c.testBothMixes(k, alpha)
 	if !ok {
 		if !k.guard {
 			c.NotMeasured = append(c.NotMeasured, k.Name)
 		}
 		return t
 	}
-	// The mix can explain a difference, but the release may have changed the mix, for example by
-	// assigning other topics. Only the mix of bots is beyond its reach.
-	mixIsOwnDoing := !c.pooled && !c.canary
-	if len(c.strata.parent) > 1 && mixIsOwnDoing && t.Assessment != Worse {
-		raw, _ := c.testKPI(k, nil, 0, alpha)
-		severe := k.scale.severe(raw.Old)
-		switch size := math.Abs(raw.Difference); {
-		case raw.Assessment != Worse:
-			t.suspect = t.suspect || raw.suspect
-		case size > severe && size-raw.Margin > severe/2:
-			t = raw
-		case size > k.notable(raw.Old):
-			c.doubt(k.Name, "%s is significantly worse unless the changed mix of topics, languages, channels "+
-				"and segments is taken into account. Check whether the release changed that mix.", k.Name)
-		}
-	}
+	t = c.reviewOutages(k, t, alpha)
 	if t.Assessment == Worse && c.differs != nil && !c.isWorseForSameTraffic(k, alpha) {
 		t.Assessment = Changed
 		t.confounded = true
 	}
-	if t.confounded {
+	if t.readings != "" {
+		c.doubt(k.Name, "%s", t.readings)
+	} else if t.confounded {
 		c.doubt("", "%s is worse, but the different traffic may be the reason.", k.Name)
 	}
 	if t.declined {
@@ -177,7 +177,7 @@ func (c *comparer) record(k *kpi, t *test) {
 	case t.Assessment == Worse && k.neverFails:
 		t.Assessment = Changed
 		c.doubt(k.Name, "%s got much worse. Check whether the release caused that.", k.Name)
-	case t.Assessment == Worse, t.Assessment == Changed:
+	case t.Assessment == Worse, t.Assessment == Changed, t.readings != "":
 	case k.Name == chats.SingleMessageRate.Name: // even a significant rise is only a doubt
 	case t.Assessment == WithinTolerance && isSevere && k.guard && !k.detectsStop && !k.neverFails:
 		c.doubt(k.Name, "%s got much worse, but not enough to fail the release.", k.Name)
@@ -272,8 +272,14 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 	case harm > t.Margin:
 		t.Assessment = WithinTolerance
 	}
+	exceedsChance := func(l level) bool {
+		return bad*(now.value-l.value) > max(k.tolerance(l.value), margin(l, bad, normalQuantile(alpha), 0))
+	}
+	// One bad day can move the mean of a few days a lot, so a notable change from their median counts too.
+	middle := b.middle().level(0)
+	exceedsMiddle := !k.twoSided && k.isNotablyWorse(middle.value, now.value) && exceedsChance(middle)
 	isShort := !c.canary && len(b.days) < minBaselineDays
-	t.undecided = isShort && harm > max(t.Tolerance, margin(b.level(0), bad, normalQuantile(alpha), 0))
+	t.undecided = isShort && (exceedsChance(b.level(0)) || exceedsMiddle)
 	// An erratic baseline widens the margin without limit, so also compare with its median day alone.
 	usual := b.middle().level(defaultDaily)
 	doubtMargin := margin(usual, bad, normalQuantile(doubtAlpha), defaultDaily)

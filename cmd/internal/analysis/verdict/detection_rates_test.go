@@ -257,10 +257,13 @@ func TestShortBaselineDoesNotApproveAClearDrop(t *testing.T) {
 	}
 }
 
-func TestCanaryThatGetsOnlyTheDifficultChannelIsApproved(t *testing.T) {
+func TestCanaryThatGetsOnlyTheDifficultChannelIsApprovedIfThatIsDueToRouting(t *testing.T) {
 	testutil.Slow(t)
 	s, easy, hard := newStream(), healthy(), healthy()
 	hard.channel, hard.handover, hard.chats = "voice", 0.5, 1500
+	s.add(1, easy)
+	s.add(1, hard)
+	s.add(1, hard)
 	s.add(0, easy)
 	s.add(0, hard)
 	hard.source = "/v2"

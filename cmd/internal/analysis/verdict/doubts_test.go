@@ -47,17 +47,35 @@ func TestBrokenGroupIsADoubt(t *testing.T) {
 	}
 }
 
+const lostGroup = "The chats of the %s fell from usually %d to %d. Either the release fails for these users before they can chat, " +
+	"or they stayed away for another reason."
+
 func TestGroupThatLostFourFifthsOfItsChatsIsADoubt(t *testing.T) {
-	const lost = `The chats of the channel "sms" fell from at least 20 on earlier days to 4.`
-	for _, c := range []struct {
-		otherDay, usual, now int
-		want                 string
-	}{{2, 20, 4, lost}, {3, 20, 4, lost}, {2, 20, 5, ""}, {2, 19, 0, ""}, {4, 20, 4, ""}} { // day 4 is a Sunday
-		r := judgeTraffic(t, fmt.Sprintf(`1 25 channel=sms ask reply
-			%d %d channel=sms ask reply
-			0 %d channel=sms ask reply
-			0 20 ask reply`, c.otherDay, c.usual, c.now))
-		assert.Equal(t, c.want, doubtsAbout(r, ""), c)
+	for name, c := range map[string]struct {
+		group      string
+		earlier    []int // chats on each earlier day; the fourth day is a Sunday
+		now, usual int   // usual is 0 if there is no doubt
+	}{
+		"a fifth is left":             {"segment=gold", []int{25, 20}, 4, 20},
+		"a quarter is left":           {"segment=gold", []int{25, 20}, 5, 0},
+		"too small":                   {"segment=gold", []int{25, 19}, 0, 0},
+		"a customer of one day":       {"segment=gold", []int{25}, 0, 0},
+		"a customer with an outage":   {"segment=gold", []int{25, 0, 30}, 0, 25},
+		"a customer of one weekend":   {"segment=gold", []int{0, 0, 25, 25}, 0, 0},
+		"a browser after one day":     {"browser=Safari", []int{25}, 0, 25},
+		"a channel with an outage":    {"channel=sms", []int{0, 25}, 0, 25},
+		"a channel of one campaign":   {"channel=sms", []int{0, 25, 0}, 0, 0},
+		"a channel of weekends alone": {"channel=sms", []int{0, 0, 0, 25}, 0, 0},
+	} {
+		traffic := fmt.Sprintf("0 %d %s ask reply\n0 20 browser=Chrome segment=free ask reply", c.now, c.group)
+		for i, n := range c.earlier {
+			traffic += fmt.Sprintf("\n%d %d %s ask reply\n%[1]d 20 browser=Chrome segment=free ask reply", i+1, n, c.group)
+		}
+		want := ""
+		if dimension, value, _ := strings.Cut(c.group, "="); c.usual > 0 {
+			want = fmt.Sprintf(lostGroup, fmt.Sprintf("%s %q", dimension, value), c.usual, c.now)
+		}
+		assert.Equal(t, want, doubtsAbout(judgeTraffic(t, traffic), "fell from"), name)
 	}
 }
 
@@ -67,7 +85,7 @@ func TestAtMostFiveGroupsAreNamed(t *testing.T) {
 		traffic = append(traffic, fmt.Sprintf("1,2 20 segment=s%d ask reply", i))
 	}
 	r := judgeTraffic(t, strings.Join(traffic, "\n"))
-	assert.Equal(t, []string{`The chats of the segment "s4" fell from at least 20 on earlier days to 0.`}, r.Doubts[5:])
+	assert.Equal(t, []string{fmt.Sprintf(lostGroup, `segment "s4"`, 20, 0)}, r.Doubts[5:])
 	assert.Equal(t, "Chats with a user message", r.Question)
 }
 

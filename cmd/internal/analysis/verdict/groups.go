@@ -8,14 +8,13 @@ import (
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
-	"github.com/bot-exporter/bot-exporter/exporter/report"
 )
 
 const (
 	groupsAlpha     = 0.005 // accepted probability of a doubt by chance, summed over all bots, groups and KPIs
 	minGroupChats   = 10    // on each side
-	minUsualChats   = 20    // chats that a group must have had on every earlier day before it is missed
-	lostChatsFactor = 5     // a group is missed if it has this many times fewer chats than on any earlier day
+	minUsualChats   = 20    // chats that a group must usually have before it is missed
+	lostChatsFactor = 5     // a group is missed if it has this many times fewer chats than usual
 	maxGroupsNamed  = 5
 )
 
@@ -26,9 +25,13 @@ var userDimensions = []chats.Dimension{chats.Segment, chats.Channel, chats.Langu
 // many barely moves the totals. The group's own systems may be at fault, so that does not prove the release worse.
 func (c *comparer) compareGroups(t Tolerances, budget float64) {
 	groups := map[string]*periods{}
+	usualChats := map[string]int{}
 	var newGroups []string
 	for _, d := range userDimensions {
-		maps.Copy(groups, c.groupsOf(d))
+		for name, group := range c.groupsOf(d) {
+			groups[name] = group
+			usualChats[name] = group.usualChats(d)
+		}
 		newGroups = append(newGroups, c.newGroupsOf(d)...)
 	}
 	// A group that no longer reports its handover requests would look like an improvement.
@@ -41,8 +44,9 @@ func (c *comparer) compareGroups(t Tolerances, budget float64) {
 			return
 		}
 		old, now := groups[name].chats()
-		if usual := groups[name].leastChats(); usual >= minUsualChats && now <= usual/lostChatsFactor {
-			c.doubt(volumeName, "The chats of the %s fell from at least %d on earlier days to %d.", name, usual, now)
+		if usual := usualChats[name]; usual >= minUsualChats && now <= usual/lostChatsFactor {
+			c.doubt(volumeName, "The chats of the %s fell from usually %d to %d. Either the release fails for these users before "+
+				"they can chat, or they stayed away for another reason.", name, usual, now)
 		} else if min(old, now) >= minGroupChats {
 			c.compareGroup(name, groups[name], kpis, alpha)
 		}
@@ -50,14 +54,16 @@ func (c *comparer) compareGroups(t Tolerances, budget float64) {
 	if newGroups == nil {
 		return
 	}
+	ordinary := make([]kpi, len(kpis))
 	overall := make([]measurement, len(kpis))
 	for i := range kpis {
-		overall[i] = kpis[i].measure(c.baseline[0], nil)
+		ordinary[i] = *kpis[i].without(c.findOutages(&kpis[i], c.outages))
+		overall[i] = ordinary[i].measure(c.baseline[0], nil)
 	}
 	slices.Sort(newGroups)
 	for _, name := range newGroups {
 		if len(c.Doubts) < limit {
-			c.compareNewGroup(name, groups[name], kpis, overall, alpha)
+			c.compareNewGroup(name, groups[name], ordinary, overall, alpha)
 		}
 	}
 }
@@ -98,18 +104,24 @@ func (p *periods) newGroupsOf(d chats.Dimension) (names []string) {
 	return names
 }
 
-// leastChats returns the lowest number of chats on the earlier days that are like the new one, or 0 unless there are several.
-func (p *periods) leastChats() int {
+// usualChats returns the median number of chats that a group had on the earlier days that are like the new one, or 0 if that is unknown.
+func (p *periods) usualChats(d chats.Dimension) int {
 	var counts []int
 	for _, b := range p.baseline {
 		if !b.blank && sameKindOfDay(b, p.new) {
 			counts = append(counts, b.chats())
 		}
 	}
-	if len(counts) < 2 {
+	slices.Sort(counts)
+	// Customers and regions come and go, so they must have had their chats on most of several days.
+	mayBeOccasional := d == chats.Segment || d == chats.Language
+	switch {
+	case p.canary, len(counts) == 0, mayBeOccasional && len(counts) == 1: // for a canary, see checkLostUsers
 		return 0
+	case mayBeOccasional:
+		return counts[(len(counts)-1)/2]
 	}
-	return slices.Min(counts)
+	return counts[len(counts)/2]
 }
 
 // compareGroup raises a doubt for the first KPI that is severely worse in a group.
@@ -117,10 +129,10 @@ func (c *comparer) compareGroup(name string, group *periods, kpis []kpi, alpha f
 	adjusted := c.routed(group, c.routing)
 	for i := range kpis {
 		k := &kpis[i]
-		t, ok := adjusted.testAdjusted(k, alpha)
+		t, ok := adjusted.testWorstReading(k, alpha)
 		isSevere := k.detectsStop || math.Abs(t.Difference) >= k.scale.severe(t.Old)
 		if ok && t.Assessment == Worse && isSevere {
-			c.doubt(k.Name, "%s of the %s went from %s to %s.", k.Name, name, report.FormatValue(k.Unit, t.Old), report.FormatValue(k.Unit, t.New))
+			c.doubt(k.Name, "%s of the %s went from %s to %s.", k.Name, name, k.format(t.Old), k.format(t.New))
 			return
 		}
 	}
@@ -143,7 +155,7 @@ func (c *comparer) compareNewGroup(name string, group *periods, kpis []kpi, over
 		isNotable := t.Assessment == Worse && k.harm(&t) > k.notable(t.Old)
 		if isNotable && !isSimilar(group.baseline[0]) && !isSimilar(group.earlier[0]) {
 			c.doubt(k.Name, "%s is %s for the %s, compared with %s for all chats of the old release.", k.Name,
-				report.FormatValue(k.Unit, t.New), name, report.FormatValue(k.Unit, t.Old))
+				k.format(t.New), name, k.format(t.Old))
 			return
 		}
 	}
@@ -151,5 +163,5 @@ func (c *comparer) compareNewGroup(name string, group *periods, kpis []kpi, over
 
 // within returns a comparer for some of the chats.
 func (c *comparer) within(p *periods) *comparer {
-	return &comparer{Collector: c.Collector, periods: p, previousRelease: c.previousRelease}
+	return &comparer{Collector: c.Collector, periods: p, previousRelease: c.previousRelease, outages: c.outages}
 }

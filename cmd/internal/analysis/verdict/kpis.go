@@ -75,6 +75,12 @@ type kpi struct {
 	neverFails bool
 	// doubt, if set, makes a failed check a doubt with this text rather than proof of harm.
 	doubt string
+	// showsFailure is set for the KPIs that an outage never improves, and twoSided for those that it can move either way.
+	showsFailure, twoSided bool
+	// skipped holds the times whose chats are ignored.
+	skipped outages
+	// rebuild, if set, returns the KPI without some outages. It is needed if the definition depends on the baseline.
+	rebuild func(outages) kpi
 }
 
 func oneIf(yes bool) float64 {
@@ -129,6 +135,16 @@ func (k kpi) asGuard() kpi {
 	return k
 }
 
+func (k kpi) asFailure() kpi {
+	k.showsFailure = true
+	return k
+}
+
+func (k kpi) asTwoSided() kpi {
+	k.twoSided = true
+	return k
+}
+
 func (k kpi) asWarning() kpi {
 	k.neverFails = true
 	return k.asGuard()
@@ -140,20 +156,20 @@ func (c *Collector) missedHandovers() kpi { return c.rate(missedHandovers, 0.25)
 // mainKPIs returns the KPIs that are compared for each group too, starting with containment.
 func (c *Collector) mainKPIs(t Tolerances) []kpi {
 	return []kpi{
-		c.rate(containment, 0),
+		c.rate(containment, 0).asFailure(),
 		c.rate(handoverRate, 0).asOptional(),
 		c.rate(csatScore, 0),
 		c.rate(positiveFeedback, 0.01),
 		c.rate(fallbackRate, 0.01).asOptional(),
-		c.rate(llmErrors, 0.01),
-		c.rate(toolErrors, 0.01),
+		c.rate(llmErrors, 0.01).asFailure(),
+		c.rate(toolErrors, 0.01).asFailure(),
 		c.mean(responseTime, t.Latency, minLatencyChange),
 	}
 }
 
 // kpis returns the KPIs to compare for the group, starting with containment.
 func (c *comparer) kpis(t Tolerances) []kpi {
-	return slices.Concat(c.mainKPIs(t), []kpi{c.slowReplies(t)}, c.costKPIs(t), []kpi{
+	return slices.Concat(c.mainKPIs(t), []kpi{c.slowReplies(t, nil)}, c.costKPIs(t), []kpi{
 		c.rate(chats.UnengagedRate, 0.03).asOptional(),
 		c.rate(chats.SingleMessageRate, 0.1), // see judgeSingleMessages
 		c.rate(chats.RepeatedRate, 0.1).asGuard(),
@@ -179,12 +195,14 @@ func (s *sample) replies(do func(seconds float64)) {
 
 // slowReplies returns the share of the replies that are slow. The threshold comes from the median period of the baseline, so that
 // an incident does not raise it.
-func (c *comparer) slowReplies(t Tolerances) kpi {
+func (c *comparer) slowReplies(t Tolerances, skipped outages) kpi {
 	var quantiles []float64
 	for _, b := range c.baseline {
 		var replies []float64
 		for i := range b.samples {
-			b.samples[i].replies(func(seconds float64) { replies = append(replies, seconds) })
+			if s := &b.samples[i]; !skipped.in(b).has(b.slotOf(s)) {
+				s.replies(func(seconds float64) { replies = append(replies, seconds) })
+			}
 		}
 		slices.Sort(replies)
 		if len(replies) > 0 {
@@ -204,6 +222,8 @@ func (c *comparer) slowReplies(t Tolerances) kpi {
 			})
 			return slow, all
 		},
+		skipped: skipped,
+		rebuild: func(o outages) kpi { return c.slowReplies(t, o) },
 	}
 }
 
@@ -215,12 +235,12 @@ func (c *comparer) costKPIs(t Tolerances) (list []kpi) {
 		if !c.occurs(chats.TokensPerChat, c.baseline...) {
 			return []kpi{unknown}
 		}
-		return []kpi{unknown, c.mean(chats.TokensPerChat, t.Cost, minTokenChange)}
+		return []kpi{unknown, c.mean(chats.TokensPerChat, t.Cost, minTokenChange).asTwoSided()}
 	}
 	currencies := c.itemsOf(chats.CostPerChat)
 	wasFree := !slices.ContainsFunc(currencies, func(m *chats.Measure) bool { return c.occurs(*m, c.baseline...) })
 	for _, m := range currencies {
-		k := c.mean(*m, t.Cost, minCostChange)
+		k := c.mean(*m, t.Cost, minCostChange).asTwoSided()
 		switch {
 		case wasFree || c.occurs(*m, c.baseline...):
 			list = append(list, k)

@@ -38,9 +38,13 @@ func (p *period) termsOf(k *kpi) []terms {
 	}
 	p.termsKPI = k
 	p.terms = slices.Grow(p.terms[:0], len(p.samples))
+	skipped := k.skipped.in(p)
 	for i := range p.samples {
-		numerator, denominator := k.of(&p.samples[i])
-		p.terms = append(p.terms, terms{numerator, denominator})
+		var t terms
+		if s := &p.samples[i]; skipped == 0 || !skipped.has(p.slotOf(s)) {
+			t.numerator, t.denominator = k.of(s)
+		}
+		p.terms = append(p.terms, t)
 	}
 	return p.terms
 }
@@ -201,10 +205,10 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 func findShifts(p *periods) []Shift {
 	const maxShifts, minShift = 3, 0.1
 	list := []Shift{}
-	for _, dimension := range []chats.Dimension{chats.Bot, chats.Channel, chats.Language, chats.Topic, chats.Segment} {
+	for _, dimension := range []chats.Dimension{chats.Bot, chats.Channel, chats.Language, chats.Topic, chats.Segment, chats.Device, chats.Browser} {
 		counts, totals := p.countBy(dimension)
 		for name, n := range counts {
-			if dimension != chats.Segment {
+			if dimension != chats.Segment && !isTechnical(dimension) {
 				name = cmp.Or(name, "unknown")
 			}
 			shift := Shift{chats.DimensionValue{Dimension: dimension, Name: name}.String(), n[0] / totals[0], n[1] / totals[1]}

@@ -94,8 +94,8 @@ type Change struct {
 	Assessment     string  `json:"says"`
 }
 
-// Shift is a change in the mix of chats: a bot, channel, language, topic or segment whose share of the
-// chats rose or fell.
+// Shift is a change in the mix of chats: a bot, channel, language, topic, segment, device or browser whose
+// share of the chats rose or fell.
 type Shift struct {
 	Name string  `json:"what"`
 	Old  float64 `json:"old_share"`

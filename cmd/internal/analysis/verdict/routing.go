@@ -2,12 +2,21 @@ package verdict
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/bot-exporter/bot-exporter/cmd/internal/analysis/chats"
 )
 
 // routing lists the dimensions by which two versions got significantly different shares of the users.
 type routing []chats.Dimension
+
+func (r routing) String() string {
+	var names []string
+	for _, d := range r {
+		names = append(names, d.String()+"s")
+	}
+	return strings.Join(names, " and ")
+}
 
 // findRouting returns the dimensions in which the mix differs for any of the groups, starting with those that usually have few values.
 func findRouting(groups ...*periods) (r routing) {
@@ -19,8 +28,17 @@ func findRouting(groups ...*periods) (r routing) {
 	return r
 }
 
+// countMix is like countReported. If a bot names only one group, however, the chats without a value form the other group.
+func (p *periods) countMix(d chats.Dimension) (counts map[string][2]float64, totals [2]float64) {
+	counts, totals = p.countReported(d)
+	if len(counts) == 1 {
+		return p.countBy(d)
+	}
+	return counts, totals
+}
+
 func (p *periods) hasShift(d chats.Dimension) bool {
-	counts, totals := p.countReported(d)
+	counts, totals := p.countMix(d)
 	for _, n := range counts {
 		if isShift(n, totals) {
 			return true

@@ -18,6 +18,9 @@ type unevenCanary struct {
 	plain   *comparer // all chats, without an adjustment for the routing
 	common  *comparer // the groups that both versions serve; nil if there are none
 	earlier *comparer // the other groups, against their chats before the canary started; nil if those are too few
+
+	unproven  routing // the dimensions whose shift may be the release's own doing
+	flattered bool    // the mix alone makes failures rarer
 }
 
 // adjustForRouting sets the strata of a canary, and prepares the further comparisons if its mix of users differs.
@@ -33,6 +36,7 @@ func (c *comparer) adjustForRouting() {
 	}
 	// Each comparison needs its own copy of the samples, because they store their strata.
 	c.uneven = &unevenCanary{plain: c.routed(c.only(func(*sample) bool { return true }), nil)}
+	c.uneven.unproven = slices.DeleteFunc(slices.Clone(c.routing), c.provesRouting)
 	exclusive := c.routing.exclusiveChats(c.periods)
 	hasStandard := false
 	if common := c.only(func(s *sample) bool { return !exclusive(s) }); common != nil {
@@ -62,7 +66,27 @@ func (c *comparer) routed(p *periods, r routing) *comparer {
 
 // review checks the adjusted test of a KPI against the further comparisons, and returns the test that counts.
 func (u *unevenCanary) review(k *kpi, adjusted test, alpha float64) test {
-	t := u.reviewAdjustment(k, adjusted, alpha)
+	if adjusted.Assessment == Worse {
+		return u.reviewGroups(k, adjusted, alpha)
+	}
+	plain, _ := u.plain.testAdjusted(k, alpha)
+	t := u.reviewGroups(k, reviewAdjustment(k, adjusted, &plain), alpha)
+	t.limitPraise(k, &plain)
+	if k.showsFailure && plain.Assessment == Better && adjusted.Assessment != Better {
+		u.flattered = true
+	}
+	if len(u.unproven) == 0 || t.Assessment == Worse {
+		return t
+	}
+	t.suspect = t.suspect || plain.suspect
+	if plain.Assessment == Worse {
+		t.readings = mixReadings(k, &plain, &adjusted, u.unproven.String(), "it was routed other users")
+	}
+	return t
+}
+
+// reviewGroups checks a test against the groups that both versions serve, and against the day before for the other groups.
+func (u *unevenCanary) reviewGroups(k *kpi, t test, alpha float64) test {
 	var common test
 	if u.common != nil {
 		common, _ = u.common.testAdjusted(k, alpha)
@@ -89,13 +113,9 @@ func (u *unevenCanary) review(k *kpi, adjusted test, alpha float64) test {
 }
 
 // reviewAdjustment accepts the mix as the reason for a worse KPI only if the old version's chats prove that the groups differ.
-func (u *unevenCanary) reviewAdjustment(k *kpi, t test, alpha float64) test {
-	if t.Assessment == Worse {
-		return t
-	}
-	plain, _ := u.plain.testAdjusted(k, alpha)
+func reviewAdjustment(k *kpi, t test, plain *test) test {
 	remaining := k.harm(&t)
-	explained := k.harm(&plain) - remaining
+	explained := k.harm(plain) - remaining
 	severe := k.scale.severe(t.Old)
 	mayHideHarm := remaining+t.samplingMargin >= maxHiddenHarm*severe
 	if math.Abs(explained) > t.mixMargin {
@@ -107,7 +127,7 @@ func (u *unevenCanary) reviewAdjustment(k *kpi, t test, alpha float64) test {
 		return t
 	}
 	if plain.Assessment == Worse && explained < remaining {
-		return plain
+		return *plain
 	}
 	t.confounded = plain.Assessment == Worse
 	t.suspect = t.suspect || plain.suspect

@@ -8,6 +8,8 @@ import (
 	"testing"
 
 	"github.com/stretchr/testify/assert"
+
+	"github.com/bot-exporter/bot-exporter/exporter/testutil"
 )
 
 // served is a number of chats, and the percentage of them that have a handover.
@@ -29,20 +31,96 @@ func (groups userGroups) traffic() string {
 	return text.String()
 }
 
+// dayBefore returns the old version's chats of the day before. If the canary's mix is due to routing, they are the chats of both
+// versions together. Otherwise, they have the mix of the old version.
+func (groups userGroups) dayBefore(routed bool) string {
+	earlier := userGroups{}
+	for attributes, sides := range groups {
+		if routed {
+			sides[0].chats += sides[1].chats
+		}
+		earlier[attributes+" from=-24 to=-15"] = [2]served{sides[0]}
+	}
+	return earlier.traffic()
+}
+
 func TestMixOfUsersNeitherFailsNorExcusesACanary(t *testing.T) {
+	testutil.Slow(t)
 	for easy, hard := range map[string]string{
 		"segment=us": "segment=eu", "channel=web": "channel=app", "language=en": "language=de", "device=desktop": "device=mobile",
-		"browser=Chrome": "browser=Firefox",
+		"browser=Chrome": "browser=Firefox", "": "segment=guest",
 	} {
 		t.Run(hard, func(t *testing.T) {
-			healthy := judgeTraffic(t, userGroups{easy: {{900, 2}, {300, 2}}, hard: {{300, 20}, {900, 20}}}.traffic())
-			assert.Equal(t, MayStay, healthy.Verdict, findings(healthy))
-			sameTotals := judgeTraffic(t, userGroups{easy: {{100, 10}, {300, 25}}, hard: {{300, 40}, {100, 55}}}.traffic())
-			assert.Equal(t, Worse, sameTotals.Verdict, findings(sameTotals))
+			t.Parallel()
+			harder := userGroups{easy: {{900, 2}, {300, 2}}, hard: {{300, 20}, {900, 20}}}
+			for name, c := range map[string]struct{ traffic, want string }{
+				"equal KPIs":              {userGroups{easy: {{450, 4}, {150, 4}}, hard: {{150, 4}, {450, 4}}}.traffic(), MayStay},
+				"harder users":            {harder.traffic(), TooFewChats},
+				"harder users by routing": {harder.traffic() + harder.dayBefore(true), MayStay},
+				"harder users on its own": {harder.traffic() + harder.dayBefore(false), TooFewChats},
+				"worse with equal totals": {userGroups{easy: {{100, 10}, {300, 25}}, hard: {{300, 40}, {100, 55}}}.traffic(), Worse},
+			} {
+				r := judgeTraffic(t, c.traffic)
+				assert.Equal(t, c.want, r.Verdict, "%s: %s", name, findings(r))
+			}
 		})
 	}
 }
 
+func TestCanaryWithABrokenLoginGetsBothReadings(t *testing.T) {
+	r := judgeTraffic(t, userGroups{"segment=member": {{1700, 8}, {800, 8}}, "segment=guest": {{300, 45}, {1200, 45}}}.traffic())
+	assert.Equal(t, TooFewChats, r.Verdict)
+	assert.Equal(t, "Containment rate went from 86.5% to 69.8%, but the baseline would have had 69.8% with the same mix of segments. "+
+		"Either the release changed that mix and is worse, or it was routed other users and the release is not at fault.",
+		doubtsAbout(r, "Containment rate"))
+}
+
+func TestKPIThatOnlyTheAdjustmentImprovesIsNotCalledBetter(t *testing.T) {
+	r := judgeTraffic(t, userGroups{"language=en": {{950, 4}, {300, 0}}, "language=und": {{200, 70}, {700, 50}}}.traffic())
+	assert.Equal(t, Changed, r.KPIs[0].Assessment)
+}
+
+func TestCanaryThatMayHaveLostAGroupIsADoubt(t *testing.T) {
+	const desktop, mobile, web, app = "device=desktop", "device=mobile", "channel=web", "channel=app"
+	rest := [2]served{{400, 4}, {400, 4}}
+	noApp := userGroups{web: rest, app: {{300, 4}, {}}}
+	noMobile := userGroups{desktop: rest, mobile: {{600, 4}, {10, 0}}}
+	for name, c := range map[string]struct{ traffic, want string }{
+		"a device":              {noMobile.traffic(), `device "mobile" has 60% of the chats of the old release, but 2%`},
+		"a device, by routing":  {noMobile.traffic() + noMobile.dayBefore(true), ""},
+		"a channel":             {noApp.traffic(), ""},
+		"a channel, on its own": {noApp.traffic() + noApp.dayBefore(false), `channel "app" has 43% of the chats of the old release, but 0%`},
+		"a browser": {
+			userGroups{"browser=Chrome": rest, "browser=Safari": {{215, 4}, {}}}.traffic(),
+			`browser "Safari" has 35% of the chats of the old release, but 0%`,
+		},
+		"the main device": {
+			userGroups{desktop: {{100, 0}, {100, 0}}, mobile: {{1900, 0}, {40, 0}}}.traffic(),
+			`device "mobile" has 95% of the chats of the old release, but 29%`,
+		},
+		"most of a difficult device": {
+			userGroups{desktop: rest, mobile: {{600, 40}, {200, 40}}}.traffic(),
+			`device "mobile" has 60% of the chats of the old release, but 33%`,
+		},
+		"a difficult channel": {
+			userGroups{web: rest, app: {{300, 40}, {}}}.traffic(), `channel "app" has 43% of the chats of the old release, but 0%`,
+		},
+		"a small canary":              {userGroups{desktop: {{900, 4}, {50, 4}}, mobile: {{900, 4}, {50, 4}}}.traffic(), ""},
+		"most of a difficult channel": {userGroups{web: rest, app: {{600, 40}, {200, 40}}}.traffic(), ""},
+	} {
+		t.Run(name, func(t *testing.T) {
+			t.Parallel()
+			want := ""
+			if c.want != "" {
+				want = "The " + c.want + " of the chats of the new release. Either the new release fails for these users before they " +
+					"can chat, or they were routed to the old release."
+			}
+			assert.Equal(t, want, doubtsAbout(judgeTraffic(t, c.traffic), ""))
+		})
+	}
+}
+
+// In these cases, the day before shows that the mix is due to routing, unless the canary has a group of its own.
 func TestVerdictsOnUnevenCanaries(t *testing.T) {
 	const (
 		us, eu, asia = "segment=us", "segment=eu", "segment=asia"
@@ -87,7 +165,11 @@ func TestVerdictsOnUnevenCanaries(t *testing.T) {
 		},
 	} {
 		t.Run(name, func(t *testing.T) {
-			r := judgeTraffic(t, c.groups.traffic())
+			traffic := c.groups.traffic()
+			if !slices.ContainsFunc(slices.Collect(maps.Values(c.groups)), func(sides [2]served) bool { return sides[0].chats == 0 }) {
+				traffic += c.groups.dayBefore(true)
+			}
+			r := judgeTraffic(t, traffic)
 			firstDoubt, _, _ := strings.Cut(doubtsAbout(r, ""), "\n")
 			assert.Equal(t, c.verdict, r.Verdict, findings(r))
 			assert.Equal(t, c.doubt, firstDoubt)

@@ -29,10 +29,10 @@ func (c *comparer) compareUnknownDirections(budget float64) {
 	for _, m := range list {
 		// Each direction is tested as if it were the bad direction, and gets half of the number's budget.
 		alpha := budget * unknownDirectionAlpha / float64(2*len(list))
-		k := c.rate(*m, 0)
+		k := c.rate(*m, 0).asTwoSided()
 		for _, falls := range []bool{false, true} {
 			k.LowIsBad = falls
-			t, ok := c.testAdjusted(&k, alpha)
+			t, ok := c.testWorstReading(&k, alpha)
 			if !ok || t.Assessment != Worse {
 				continue
 			}

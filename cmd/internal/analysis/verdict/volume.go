@@ -62,13 +62,17 @@ func (c *comparer) compareVolume(alpha float64) {
 	// A period without any chats may be a gap in the data or a day on which the service is closed. A
 	// drop is certain only if it holds either way.
 	now := count(c.new, start)
-	t := c.test(active.typical(c.new, c.previousRelease), &now, 0, alpha)
+	typical := active.typical(c.new, c.previousRelease)
+	t := c.test(typical, &now, 0, alpha)
+	if t.Assessment == Better && len(typical.days) < minDaysForOutliers { // the few earlier days may have had an outage
+		t.Assessment = Changed
+	}
 	if t.Assessment == Worse && c.test(all.typical(c.new, c.previousRelease), &now, 0, alpha).Assessment != Worse {
 		c.doubt(k.Name, "There are far fewer chats than on the earlier days that had any.")
 		return
 	}
 	c.record(k, &t)
-	usual := silence.typical(c.new, c.previousRelease).middle().days[0].value
+	usual := silence.typical(c.new, c.previousRelease).middleDay().value
 	if t.Assessment != Worse && usual > maxSilentChats {
 		c.doubt(k.Name, "No chat has started since %s, although these hours usually have %.0f chats.",
 			lastChat.UTC().Format(time.RFC3339), usual)

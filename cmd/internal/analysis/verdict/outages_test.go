@@ -1,0 +1,103 @@
+package verdict
+
+import (
+	"math"
+	"testing"
+
+	"github.com/stretchr/testify/assert"
+	"github.com/stretchr/testify/require"
+)
+
+func TestBadDaysAreFoundUnlessTheyAreTheStandard(t *testing.T) {
+	for name, c := range map[string]struct {
+		days              []float64
+		now               float64
+		release           int // days ago
+		weekend           int // number of the oldest days that are another kind of day
+		failure, twoSided bool
+		want              []int
+	}{
+		"one day":                        {days: []float64{1}},
+		"within three deviations":        {days: []float64{0, 0.42}},
+		"one of two":                     {days: []float64{0, 0.43}, want: []int{2}},
+		"two of three":                   {days: []float64{1, 0, 1}, now: 1, want: []int{1, 3}},
+		"two of three, either direction": {days: []float64{1, 0, 1}, now: 1, twoSided: true},
+		"different outages":              {days: []float64{2, 0, 1}, want: []int{3, 1}},
+		"erratic days":                   {days: []float64{0, 0.4, 0.8, 1.2}},
+		"one good day":                   {days: []float64{1, 0, 1, 1, 1, 3, 1}, now: 1, want: []int{6}},
+		"a lasting decline":              {days: []float64{1, 1, 1, 0, 0}, now: 1},
+		"a decline that ends":            {days: []float64{1, 1, 1, 0, 0}, now: 0.5, want: []int{1, 2, 3}},
+		"a lasting collapse":             {days: []float64{2, 2, 2, 0, 0}, now: 2, failure: true, want: []int{1, 2, 3}},
+		"an earlier release":             {days: []float64{1, 0, 0}, now: 1, release: 1},
+		"an outage after a release":      {days: []float64{2, 0, 0}, now: 1, release: 1, want: []int{1}},
+		"a better weekend":               {days: []float64{1, 0, 0}, now: 0.5, weekend: 2},
+		"an outage on the only like day": {days: []float64{2, 0, 0}, now: 1, weekend: 2, want: []int{1}},
+	} {
+		b := baselineOf(c.days...)
+		b.k.showsFailure = c.failure
+		b.k.twoSided = c.twoSided
+		for _, day := range b.days[len(b.days)-c.weekend:] {
+			day.weekend = 1
+		}
+		now := measurement{period: &period{}, value: math.Exp(c.now), n: b.days[0].n}
+		var got []int
+		for _, day := range b.badDays(&now, releaseTime.AddDate(0, 0, -c.release)) {
+			got = append(got, day.days)
+		}
+		assert.Equal(t, c.want, got, name)
+	}
+}
+
+func TestFivefoldErrorRateAfterAnOutageGetsBothReadings(t *testing.T) {
+	r := judgeTraffic(t, `1 392 ask llm reply
+		1 8 ask llm:timeout reply
+		1 100 from=4 to=4.1 ask llm:timeout reply
+		0 450 ask llm reply
+		0 50 ask llm:timeout reply`)
+	assert.Equal(t, TooFewChats, r.Verdict)
+	assert.Equal(t, []string{"LLM error rate went from 2.0% to 10.0% if the unusually bad hours of the baseline are left out, and from " +
+		"21.6% to 10.0% otherwise. Either those hours were an outage and the release is worse, or the bot often varies that much."}, r.Doubts)
+}
+
+func TestOutageHidesNoOtherHarm(t *testing.T) {
+	for name, c := range map[string]struct{ traffic, want string }{
+		"a shorter outage at the same time": {
+			"0,1 300 to=4 ask llm reply\n1 300 from=4 to=8 ask llm:timeout reply\n" +
+				"0 250 from=4 to=7 ask llm reply\n0 50 from=7 to=8 ask llm:timeout reply",
+			"LLM error rate went from 0.0% to 8.3% if",
+		},
+		"an outage of another KPI on the other day": {
+			"1 200 ask tool:503 llm reply\n2 200 ask tool llm:timeout reply\n0 170 ask tool llm reply\n0 30 ask tool:503 llm reply",
+			"Tool error rate went from 0.0% to 15.0% if",
+		},
+		"a slow tail": {
+			"0,1 300 ask 2s reply\n1 60 from=4 to=4.2 ask 50s reply\n0 40 ask 3s reply",
+			"Slow reply rate went from 0.0% to 11.8% if",
+		},
+		"a broken segment": {
+			"0,1,2 300 segment=free ask reply\n1 30 segment=gold ask fallback\n2 30 segment=gold ask reply\n" +
+				"0 20 segment=gold ask reply\n0 10 segment=gold ask fallback",
+			`Containment rate of the segment "gold" went from 100.0% to 66.7%.`,
+		},
+		"an evaluator's score": {
+			"1 200 ask reply score:0.1\n2 200 ask reply score:0.9\n0 200 ask reply score:0.6",
+			"Score by evaluator: tone changed greatly.",
+		},
+	} {
+		r := judgeTraffic(t, c.traffic)
+		assert.Equal(t, TooFewChats, r.Verdict, name)
+		assert.Contains(t, findings(r), c.want, name)
+	}
+}
+
+func TestCheapAndFastOutageIsNotTheStandard(t *testing.T) {
+	r := judgeTraffic(t, "0,1,3 200 ask usd:0.01 2s reply\n2 200 ask llm:timeout usd:0 100ms reply")
+	assert.Equal(t, MayStay, r.Verdict, findings(r))
+}
+
+func TestRealImprovementAfterAnOutageIsCalledBetter(t *testing.T) {
+	r := judgeTraffic(t, "1 300 ask 4s reply\n1 60 from=4 to=4.2 ask 50s reply\n0 360 ask 1s reply")
+	i := r.find(&responseTime, Better)
+	require.GreaterOrEqual(t, i, 0, "the response time is not better")
+	assert.InDelta(t, 4, r.KPIs[i].Old, 1e-9)
+}
