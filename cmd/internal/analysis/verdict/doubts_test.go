@@ -47,8 +47,8 @@ func TestBrokenGroupIsADoubt(t *testing.T) {
 	}
 }
 
-const lostGroup = "The chats of the %s fell from usually %d to %d. Either the release fails for these users before they can chat, " +
-	"or they stayed away for another reason."
+const lostGroup = "Apart from outages, the chats of the %s fell from at least %d on earlier days to %d. Either the release fails for " +
+	"these users before they can chat, or they stayed away for another reason."
 
 func TestGroupThatLostFourFifthsOfItsChatsIsADoubt(t *testing.T) {
 	for name, c := range map[string]struct {

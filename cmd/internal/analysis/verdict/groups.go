@@ -45,8 +45,8 @@ func (c *comparer) compareGroups(t Tolerances, budget float64) {
 		}
 		old, now := groups[name].chats()
 		if usual := usualChats[name]; usual >= minUsualChats && now <= usual/lostChatsFactor {
-			c.doubt(volumeName, "The chats of the %s fell from usually %d to %d. Either the release fails for these users before "+
-				"they can chat, or they stayed away for another reason.", name, usual, now)
+			c.doubt(volumeName, "Apart from outages, the chats of the %s fell from at least %d on earlier days to %d. Either the "+
+				"release fails for these users before they can chat, or they stayed away for another reason.", name, usual, now)
 		} else if min(old, now) >= minGroupChats {
 			c.compareGroup(name, groups[name], kpis, alpha)
 		}
@@ -104,7 +104,8 @@ func (p *periods) newGroupsOf(d chats.Dimension) (names []string) {
 	return names
 }
 
-// usualChats returns the median number of chats that a group had on the earlier days that are like the new one, or 0 if that is unknown.
+// usualChats returns the lowest number of chats that a group had on the earlier days that are like the new one, or 0 if that is
+// unknown. A day with less than half of the median counts as an outage.
 func (p *periods) usualChats(d chats.Dimension) int {
 	var counts []int
 	for _, b := range p.baseline {
@@ -115,13 +116,14 @@ func (p *periods) usualChats(d chats.Dimension) int {
 	slices.Sort(counts)
 	// Customers and regions come and go, so they must have had their chats on most of several days.
 	mayBeOccasional := d == chats.Segment || d == chats.Language
-	switch {
-	case p.canary, len(counts) == 0, mayBeOccasional && len(counts) == 1: // for a canary, see checkLostUsers
+	if p.canary || len(counts) == 0 || (mayBeOccasional && len(counts) == 1) { // for a canary, see checkLostUsers
 		return 0
-	case mayBeOccasional:
-		return counts[(len(counts)-1)/2]
 	}
-	return counts[len(counts)/2]
+	middle := counts[len(counts)/2]
+	if mayBeOccasional {
+		middle = counts[(len(counts)-1)/2]
+	}
+	return counts[slices.IndexFunc(counts, func(n int) bool { return 2*n >= middle })]
 }
 
 // compareGroup raises a doubt for the first KPI that is severely worse in a group.
