@@ -205,7 +205,7 @@ func (st strata) predict(k *kpi, p *periods) (predictions []float64, inflation f
 func findShifts(p *periods) []Shift {
 	const maxShifts, minShift = 3, 0.1
 	list := []Shift{}
-	for _, dimension := range []chats.Dimension{chats.Bot, chats.Channel, chats.Language, chats.Topic, chats.Segment, chats.Device, chats.Browser} {
+	for _, dimension := range append([]chats.Dimension{chats.Bot, chats.Topic}, userDimensions...) {
 		counts, totals := p.countBy(dimension)
 		for name, n := range counts {
 			if dimension != chats.Segment && !isTechnical(dimension) {

@@ -29,11 +29,12 @@ func (k *kpi) without(o outages) *kpi {
 // improve them, because failed calls are cheap and fast.
 func (c *comparer) findSharedOutages(t Tolerances) outages {
 	failures := outages{}
-	for _, k := range c.mainKPIs(t) {
-		if !k.showsFailure {
+	kpis := c.mainKPIs(t)
+	for i := range kpis {
+		if !kpis[i].showsFailure {
 			continue
 		}
-		for start, slots := range c.findOutages(&k, nil) {
+		for start, slots := range c.findOutages(&kpis[i], nil) {
 			failures[start] |= slots
 		}
 	}
@@ -78,7 +79,9 @@ func (p *periods) addBadHours(k *kpi, found outages) {
 		lines = append(lines, k.timeline(&day))
 	}
 	for _, line := range lines {
-		others := slices.DeleteFunc(slices.Clone(lines), func(other *timeline) bool { return other == line || !sameKindOfDay(other.period, p.new) })
+		others := slices.DeleteFunc(slices.Clone(lines), func(other *timeline) bool {
+			return other == line || !sameKindOfDay(other.period, p.new)
+		})
 		if len(others) == 0 {
 			others = append(others, k.timeline(new(k.measure(p.new, nil))))
 		}

@@ -44,7 +44,7 @@ func (t *terms) add(other terms) {
 }
 
 func (line *timeline) sum(slots slotSet) (sum terms) {
-	for i, t := range line.slots {
+	for i, t := range &line.slots {
 		if slots.has(i) {
 			sum.add(t)
 		}
