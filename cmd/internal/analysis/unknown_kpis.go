@@ -72,7 +72,7 @@ func (in *eventInput) whyResultIsUnknown(r *whyResult) (string, error) {
 	switch {
 	case !r.question.AboutOutcomes():
 		return in.whyLayoutDictates(r.question.Name())
-	case r.overall().Bad > 0: // A chat can still fail if its answer is missing or very late.
+	case r.Overall.Bad > 0: // A chat can still fail if its answer is missing or very late.
 		return "", nil
 	case r.question.Name() == collectors.Containment.Name:
 		return in.whyLayoutDictates(r.question.Name())

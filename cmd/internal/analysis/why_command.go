@@ -100,6 +100,7 @@ func WhyCommand(app *kingpin.Application) (string, cli.Command) {
 		}
 		if judgedUntil.Before(span.To) {
 			result.excludedAfter = judgedUntil
+			result.excludedChats = cases.ActiveAfter(judgedUntil)
 		}
 		result.fromRelease = result.release != nil && result.release.At.Sub(span.From).Abs() < time.Minute
 		result.unknownReason, err = in.whyResultIsUnknown(&result)

@@ -123,9 +123,10 @@ func TestWhySaysWhichChatsHaveNoOutcomeYet(t *testing.T) {
 	question, err := why.Lookup("BotChatsAbandoned")
 	require.NoError(t, err)
 	result := whyResult{question: question, zone: time.FixedZone("JST", 9*3600), excludedAfter: time.Date(2026, 3, 10, 0, 20, 0, 0, time.UTC)}
+	result.excludedChats = 7
 	var text, document strings.Builder
 	require.NoError(t, result.writeText(&text))
-	require.Contains(t, text.String(), "Chats that were active after 2026-03-10 09:20 JST are not included")
+	require.Regexp(t, "^This answer leaves out 7 chats with activity after 2026-03-10 09:20 JST", text.String())
 	require.NoError(t, result.writeJSON(&document))
 	require.Contains(t, document.String(), `"excluded_after": "2026-03-10T09:20:00+09:00"`)
 }

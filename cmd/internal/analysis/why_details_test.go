@@ -165,3 +165,42 @@ func TestWhyWarnsIfMoreEventsAreRejected(t *testing.T) {
 	require.Contains(t, string(script.whyJSON(t, "BotHandoverRateHigh")["rejected_events"]), `"affected": 480`)
 	require.NotContains(t, script.why(t, "BotHandoverRateHigh", "--to=2025-12-01T23:00:00Z"), "rejected")
 }
+
+func TestWhySaysWhenAnIncidentEnded(t *testing.T) {
+	var script chatScript
+	for i := range 900 {
+		steps := []string{"message.user", "message.bot"}
+		if i >= 100 && i < 200 || i >= 600 && i < 660 && i%2 == 1 {
+			steps[1] = "fallback"
+		}
+		script.add(scriptStart.Add(time.Duration(i)*10*time.Minute), "shop", steps...)
+	}
+	require.Equal(t, []string{
+		"From 2025-12-05 04:10 UTC to 2025-12-05 13:50 UTC, 51% of 59 bot messages were fallbacks, compared with 0% before.",
+		"The problem has ended. Afterward, 0% of 240 bot messages were fallbacks.",
+		"The comparison leaves out 1 earlier period with a much higher rate than usual, " +
+			"most recently from 2025-12-01 16:40 UTC to 2025-12-02 09:10 UTC.",
+	}, strings.Split(script.why(t, "Fallback rate"), "\n")[:3])
+	doc := script.whyJSON(t, "Fallback rate")
+	require.JSONEq(t, `"2025-12-05T13:50:01Z"`, string(doc["ended"]))
+	require.JSONEq(t, `{"affected":0,"total":501,"rate":0}`, string(doc["before"]))
+	require.Contains(t, string(doc["overall"]), `"total": 900`)
+}
+
+func TestWhyDuringAnIncidentSeesHandoversAndCountsTheChatsThatItLeavesOut(t *testing.T) {
+	var script chatScript
+	now := time.Now()
+	for i := range 100 {
+		script.add(now.Add(time.Duration(i-200)*time.Minute), "shop", "message.user", "message.bot")
+	}
+	for i := range 50 {
+		steps := []string{"message.user", "handover.requested"}
+		if i%10 == 9 {
+			steps[1] = "message.bot"
+		}
+		script.add(now.Add(time.Duration(i-60)*time.Second), "shop", steps...)
+	}
+	require.Regexp(t, `^Since \d\d:\d\d, 90% of 50 chats had a handover request, compared with 0% before`, script.why(t, "BotHandoverRateHigh"))
+	require.Regexp(t, `^This answer leaves out 50 chats with activity after .*\nOverall, 0% of 100 chats`, script.why(t, "Containment rate"))
+	require.JSONEq(t, "50", string(script.whyJSON(t, "Containment rate")["excluded_chats"]))
+}

@@ -21,6 +21,7 @@ type whyResult struct {
 	release       *chats.Release // release near the time of the change; nil if there is none
 	fromRelease   bool           // --from is the time of that release, as in the command that verdict suggests
 	excludedAfter time.Time      // chats that were active after this time have no outcome yet; zero if none is left out
+	excludedChats int            // the number of those chats
 	link          string         // URL template in which {chat} stands for a chat ID; optional
 	zone          *time.Location
 	bot           string // the value of --bot
@@ -29,8 +30,6 @@ type whyResult struct {
 	unknownReason string // set if the layout of a chat log dictates the KPI
 }
 
-func (r *whyResult) overall() why.Share { return r.Now.Plus(r.Before) }
-
 // writeText prints the result for human readers.
 func (r *whyResult) writeText(out io.Writer) error {
 	if r.unknownReason != "" {
@@ -38,21 +37,19 @@ func (r *whyResult) writeText(out io.Writer) error {
 		return err
 	}
 	q := r.question
-	clock := func(t time.Time) string { return t.In(r.zone).Format(timeLayout(t)) }
+	if r.excludedChats > 0 {
+		fmt.Fprintf(out, "This answer leaves out %s with activity after %s, because the outcome is not known yet.\n",
+			cli.Plural(r.excludedChats, "chat"), r.clock(r.excludedAfter))
+	}
 	if r.next.segment != "" {
 		fmt.Fprintf(out, "Only the chats of the segment \"%s\" were analyzed.\n", printable(r.next.segment))
 	}
-	if all := r.overall(); r.Since.IsZero() {
-		fmt.Fprintf(out, "Overall, %s.\n", printable(q.Describe(all.Percent(), countCases(all.All, q.Cases))))
-	} else {
-		fmt.Fprintf(out, "Since %s, %s%s\n", clock(r.Since),
-			printable(q.Describe(r.Now.Percent(), countCases(r.Now.All, q.Cases))), comparedWith(r.Before))
-	}
+	r.writeRates(out)
 	if r.SideBySide {
 		fmt.Fprintln(out, "The releases that ran at the same time were compared with each other.")
 	}
 	if other := r.OtherRate; other != nil {
-		all := other.Now.Plus(other.Before)
+		all := other.Overall
 		fmt.Fprintf(out, "Overall, %s.\n", other.Question.Describe(all.Percent(), countCases(all.All, other.Question.Cases)))
 	}
 	if r.MayBeOlder {
@@ -60,26 +57,50 @@ func (r *whyResult) writeText(out io.Writer) error {
 	}
 	if rise := r.Rejections; rise != nil {
 		fmt.Fprintf(out, "This answer may be wrong, because %.1f%% of all events were rejected since %s, compared with %.1f%% before. "+
-			"To see why, run: %s\n", rise.Now.Percent(), clock(rise.Since), rise.Before.Percent(), r.next.check)
+			"To see why, run: %s\n", rise.Now.Percent(), r.clock(rise.Since), rise.Before.Percent(), r.next.check)
 	}
 	r.writeWeighting(out)
 	steps := r.segmentSteps()
 	if r.release != nil && !q.ServiceDesk {
-		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, clock(r.release.At))
+		step := fmt.Sprintf("The bot %s had a release at %s.", r.release.Bot, r.clock(r.release.At))
 		if r.Causes != nil && !r.fromRelease { // otherwise, verdict would only suggest this command again
 			step += " To check that release, run: " + r.next.command(r.release.Bot, "verdict", timeFlag("from", r.release.At))
 		}
 		steps = append(steps, step)
 	}
 	err := printWhy(out, q, r.Answer, advice{steps, r.next.segment != "", r.examinedOnlySegments()}, r.link)
-	if err == nil && r.Causes == nil && !r.excludedAfter.IsZero() {
-		_, err = fmt.Fprintf(out, "Chats that were active after %s are not included, because their outcome is not known yet.\n",
-			clock(r.excludedAfter))
-	}
 	if err != nil {
 		return err
 	}
 	return r.read.writeText(out, r.Since)
+}
+
+func (r *whyResult) clock(t time.Time) string { return t.In(r.zone).Format(timeLayout(t)) }
+
+// period returns a phrase such as "09:00 to 15:00". Both times have a date if the first needs it.
+func (r *whyResult) period(from, to time.Time) string {
+	return r.clock(from) + " to " + to.In(r.zone).Format(timeLayout(from))
+}
+
+// writeRates prints the period of the problem, and the rates during, before and after it.
+func (r *whyResult) writeRates(out io.Writer) {
+	rate := func(s why.Share) string {
+		return printable(r.question.Describe(s.Percent(), countCases(s.All, r.question.Cases)))
+	}
+	switch {
+	case r.Since.IsZero():
+		fmt.Fprintf(out, "Overall, %s.\n", rate(r.Overall))
+	case r.Ended.IsZero():
+		fmt.Fprintf(out, "Since %s, %s%s\n", r.clock(r.Since), rate(r.Now), comparedWith(r.Before))
+	default:
+		fmt.Fprintf(out, "From %s, %s%s\n", r.period(r.Since, r.Ended), rate(r.Now), comparedWith(r.Before))
+		fmt.Fprintf(out, "The problem has ended. Afterward, %s.\n", rate(r.After))
+	}
+	if n := len(r.Outages); n > 0 {
+		last := r.Outages[n-1]
+		fmt.Fprintf(out, "The comparison leaves out %s with a much higher rate than usual, most recently from %s.\n",
+			cli.Plural(n, "earlier period"), r.period(last.From, last.To))
+	}
 }
 
 // writeWeighting says so if the low weight of very active users changes the rate noticeably.

@@ -81,7 +81,7 @@ func describeEndings(a *why.Answer) []string {
 		shown := e.Now
 		end := comparedWith(e.Before)
 		if a.Since.IsZero() {
-			shown = e.Now.Plus(e.Before)
+			shown = e.Overall
 			end = "."
 		}
 		lines = append(lines, fmt.Sprintf("  %s: %d, or %.0f%% of all chats%s", endingNames[e.Ending].text, shown.Bad, shown.Percent(), end))

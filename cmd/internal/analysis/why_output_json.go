@@ -31,6 +31,11 @@ type whyJSON struct {
 	UsualPatterns  []patternJSON `json:"usual_patterns"`
 	RejectedEvents *rejectedJSON `json:"rejected_events"` // set if the share of rejected events clearly rose
 
+	ExcludedChats  int          `json:"excluded_chats"`  // the number of chats that were active after ExcludedAfter
+	Ended          *time.Time   `json:"ended"`           // set if the problem is over; Current then reaches only up to this time
+	After          *shareJSON   `json:"after"`           // the cases since Ended
+	EarlierOutages []outageJSON `json:"earlier_outages"` // left out of Before
+
 	UnknownReason string `json:"unknown_reason,omitempty"` // set if the layout of a chat log dictates the KPI
 }
 
@@ -59,6 +64,13 @@ type patternJSON struct {
 	Since      *time.Time `json:"since"`
 	Current    shareJSON  `json:"current"`
 	Usual      shareJSON  `json:"usual"` // the same hours of earlier days or weeks
+}
+
+type outageJSON struct {
+	Attributes []string   `json:"attributes"`
+	From       *time.Time `json:"from"`
+	To         *time.Time `json:"to"`
+	shareJSON
 }
 
 type rejectedJSON struct {
@@ -98,7 +110,7 @@ func (r *whyResult) writeJSON(out io.Writer) error {
 		Name: r.question.Name(), Cases: r.question.Cases, Description: r.question.String(),
 		Since: r.timeJSON(r.Since), Until: r.timeJSON(r.Until), ExcludedAfter: r.timeJSON(r.excludedAfter),
 		Periods: r.read.periodsJSON(),
-		Overall: newShareJSON(r.overall()), Causes: []causeJSON{}, ExampleChats: r.examplesJSON(r.Chats),
+		Overall: newShareJSON(r.Overall), Causes: []causeJSON{}, ExampleChats: r.examplesJSON(r.Chats),
 	}
 	if !r.Since.IsZero() { // Without a start, the split into two periods is arbitrary.
 		doc.Current = new(newShareJSON(r.Now))
@@ -134,7 +146,7 @@ func (doc *whyJSON) markUnknown(reason string) {
 	doc.Rest = nil
 	doc.Groups = []groupJSON{}
 	doc.AbandonedChats = []endingJSON{}
-	for _, share := range []*shareJSON{&doc.Overall, doc.Current, doc.Before} {
+	for _, share := range []*shareJSON{&doc.Overall, doc.Current, doc.Before, doc.After} {
 		if share != nil {
 			share.Rate = nil
 		}
@@ -147,6 +159,15 @@ func (r *whyResult) addDetailsJSON(doc *whyJSON) {
 	doc.Groups = []groupJSON{}
 	doc.AbandonedChats = []endingJSON{}
 	doc.UsualPatterns = []patternJSON{}
+	doc.EarlierOutages = []outageJSON{}
+	doc.ExcludedChats = r.excludedChats
+	if !r.Ended.IsZero() {
+		doc.Ended = r.timeJSON(r.Ended)
+		doc.After = new(newShareJSON(r.After))
+	}
+	for _, o := range r.Outages {
+		doc.EarlierOutages = append(doc.EarlierOutages, outageJSON{o.Values.Names(), r.timeJSON(o.From), r.timeJSON(o.To), newShareJSON(o.Share)})
+	}
 	if r.Rest != nil {
 		doc.Rest = new(newChangeJSON(r.Rest))
 	}
@@ -156,7 +177,7 @@ func (r *whyResult) addDetailsJSON(doc *whyJSON) {
 		}
 	}
 	for _, e := range r.Endings {
-		ending := endingJSON{Ending: endingNames[e.Ending].key, Overall: newShareJSON(e.Now.Plus(e.Before))}
+		ending := endingJSON{Ending: endingNames[e.Ending].key, Overall: newShareJSON(e.Overall)}
 		if !r.Since.IsZero() {
 			ending.Current = new(newShareJSON(e.Now))
 			ending.Before = new(newShareJSON(e.Before))

@@ -29,7 +29,7 @@ func fullWhyResult(t *testing.T) *whyResult {
 	zone := time.FixedZone("JST", 9*3600)
 	segment := func(name string) why.Attributes { return why.Attributes{{Dimension: chats.Segment, Name: name}} }
 	return &whyResult{
-		question: question, zone: zone, bot: "bank", link: "crm?a&chat={chat}", excludedAfter: december(3, 11, 50),
+		question: question, zone: zone, bot: "bank", link: "crm?a&chat={chat}", excludedAfter: december(3, 11, 50), excludedChats: 12,
 		release: &chats.Release{Bot: "shop", At: december(3, 7, 55)},
 		next:    followUp{program: "bot-exporter", check: "bot-exporter check"},
 		read: coverage{partial: true, zone: zone, extent: stream.Extent{Messages: 9000}, Sample: lookback.Sample{
@@ -37,6 +37,10 @@ func fullWhyResult(t *testing.T) *whyResult {
 		}},
 		Answer: why.Answer{
 			Since: december(3, 8, 0), Until: december(3, 12, 0), Now: share(60, 200), Before: share(80, 800), Chats: []string{"a"},
+			Ended: december(3, 11, 0), After: share(4, 50), Overall: share(174, 1090),
+			Outages: []why.Outage{
+				{Values: segment("old"), TimeRange: timetext.TimeRange{From: december(2, 9, 0), To: december(2, 11, 0)}, Share: share(30, 40)},
+			},
 			Causes: []why.Cause{
 				{Values: segment("acme"), Share: share(30, 40), Before: share(5, 100), ExpectedCases: 25, Chats: []string{"b c"}},
 				{Values: segment("new"), Share: share(9, 10)},
@@ -46,11 +50,11 @@ func fullWhyResult(t *testing.T) *whyResult {
 			Breakdowns: []why.Breakdown{{Dimension: chats.Channel, Groups: []why.Group{
 				{Name: "web", Status: why.Unclear, Now: share(1, 4), Before: share(1, 5)},
 			}}},
-			Endings:    []why.EndingCount{{Ending: why.NeverAnswered, Now: share(44, 200), Before: share(16, 800)}},
+			Endings:    []why.EndingCount{{Ending: why.NeverAnswered, Now: share(44, 200), Before: share(16, 800), Overall: share(60, 1000)}},
 			Patterns:   []why.Pattern{{Values: segment("zeta"), Since: december(3, 9, 0), Weekly: true, Now: share(7, 20), Usual: share(32, 100)}},
 			Rejections: &why.Rejections{Since: december(3, 10, 0), Now: share(125, 1000), Before: share(6, 2000)},
 			AlsoWorse:  &why.Question{KPI: "Chat handover rate"},
-			OtherRate:  &why.Answer{Question: question, Now: share(2, 10), Before: share(1, 40)},
+			OtherRate:  &why.Answer{Question: question, Overall: share(3, 50)},
 			Weighted:   new(27.0), MayBeOlder: true, SideBySide: true,
 		},
 	}
@@ -68,7 +72,7 @@ func TestWhyPrintsEveryPartOfAnAnswer(t *testing.T) {
 	}
 	r := fullWhyResult(t)
 	show("every part", r)
-	r.Answer = why.Answer{Since: r.Since, Now: r.Now, Before: r.Before, Endings: r.Endings, Rest: r.Rest, Breakdowns: r.Breakdowns}
+	r.Answer = why.Answer{Since: r.Since, Now: r.Now, Before: r.Before, Overall: r.Now.Plus(r.Before), Endings: r.Endings, Rest: r.Rest, Breakdowns: r.Breakdowns}
 	r.read.partial = false
 	r.unknownReason = "no chat can fail."
 	show("unknown KPI", r)

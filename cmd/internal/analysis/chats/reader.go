@@ -176,7 +176,11 @@ func (r *Reader) addActivity(c *Record, f *session.Fact) {
 	}
 	c.Initiator = max(c.Initiator, f.Initiator)
 	c.Answered = c.Answered || f.IsFirstAnswer
+	if f.Initiator != session.NotStarted {
+		c.StartedAt = f.Clock
+	}
 	if f.FirstRequest {
+		c.RequestedAt = f.Clock
 		c.Cause = f.Cause
 		c.Via = f.Via
 	}

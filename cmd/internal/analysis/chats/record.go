@@ -18,6 +18,8 @@ type Record struct {
 	ID          string
 	User        uint64 // hash of the bot, the channel and the latest user ID; 0 if the user is unknown or a placeholder
 	Start, Last int64
+	// StartedAt and RequestedAt are the stream times at which the user started the chat and first requested a handover, or else 0.
+	StartedAt, RequestedAt int64
 	// End is the outcome of the chat. Unless Ended is set, it is the outcome that the chat gets if nothing more happens.
 	End   session.Chat
 	Ended bool

@@ -1,6 +1,7 @@
 package why
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strings"
@@ -16,7 +17,11 @@ type Answer struct {
 	OtherRate *Answer   // the answer about the alert's other rate, if neither rate has a cause
 
 	Since, Until time.Time // Since is zero if no start was given and no cause was found
+	Ended        time.Time // zero unless the problem is over
 	Now, Before  Share
+	After        Share    // the cases since the problem ended
+	Overall      Share    // all cases, including those of the Outages
+	Outages      []Outage // left out of Before; oldest first
 	Causes       []Cause  // strongest cause first; empty if no cause was found
 	Chats        []string // IDs of example chats with a failure, from different users
 
@@ -100,24 +105,72 @@ func (c *Cases) compare(cases []judgedCase, from, until time.Time) Answer {
 	s := newSample(cases, c.Values)
 	s.calls = c.question.calls
 	s.ownPastOnly = c.looksForSegment()
+	s.alwaysOpen = !c.question.ServiceDesk
 	s.zone = c.zone
 	if len(c.Periods) > 1 {
 		s.recent = c.Periods[len(c.Periods)-1].From.UnixNano()
 	}
-	a := s.compare(from, until)
+	a, s := s.explain(from, until)
 	if a.Causes == nil && !from.IsZero() {
 		s.compareReleases(&a, a.Before.All)
 	}
 	a.Weighted = s.weightedPercent(a)
 	if c.question.abandonment {
-		a.Endings = countEndings(s.cases[a.Before.All:], s.cases[:a.Before.All])
+		a.Endings = countEndings(s.cases[a.Before.All:], s.cases[:a.Before.All], cases)
 	}
 	a.Rejections = c.rejections.rise(c.set, until)
 	return a
 }
 
-func (s *sample) compare(from, until time.Time) Answer {
+// explain describes the latest problem, or the problem that began at from. It also returns the cases that
+// Answer.Before and Answer.Now count.
+func (s *sample) explain(from, until time.Time) (Answer, *sample) {
+	plain, compared := s.compare(suspicion{onset: from}, until)
+	if len(s.cases) == 0 || plain.Causes != nil && !from.IsZero() {
+		return plain, compared
+	}
+	// Even if the start is given, a short outage after it may barely show in the rate of the whole period.
+	if latest := s.latestProblem(); latest.onset.After(from) {
+		if a, part := s.compare(latest, until); a.Causes != nil {
+			a.MayBeOlder = part.startsLastPeriod(a.Before.All)
+			return a, part
+		}
+	}
+	return plain, compared
+}
+
+// compare compares the time from the start to the end of a problem with the ordinary time before it.
+// Both parts of the suspicion are optional.
+func (s *sample) compare(suspected suspicion, until time.Time) (Answer, *sample) {
+	from := suspected.onset
+	overall := share(s.cases, candidate{})
+	var outages []Outage
+	if !from.IsZero() {
+		s, outages = s.withOrdinaryPast(from)
+	}
 	f := s.search(from)
+	if f.causes != nil {
+		suspected = suspicion{time.Unix(0, f.onset), f.causes}
+	}
+	compared := s
+	if end := s.end(suspected); end < len(s.cases) {
+		if undiluted := s.upTo(end).search(from); undiluted.causes != nil {
+			f = undiluted
+			compared = s.upTo(end)
+		}
+	}
+	a := compared.describe(f, from, until)
+	a.Overall = overall
+	a.Outages = outages
+	if end := len(compared.cases); end < len(s.cases) {
+		a.Ended = time.Unix(0, s.cases[end-1].at)
+		a.After = share(s.cases[end:], candidate{})
+	}
+	return a, compared
+}
+
+// describe returns the answer for the result of a search.
+func (s *sample) describe(f finding, from, until time.Time) Answer {
 	at := len(s.cases)
 	if !from.IsZero() {
 		at = s.index(from.UnixNano())
@@ -148,17 +201,23 @@ func (s *sample) compare(from, until time.Time) Answer {
 	}
 	if from.IsZero() {
 		a.Since = time.Unix(0, now[0].at)
-		// The onset is only an estimate, so allow for a few cases that did not fail.
-		a.MayBeOlder = s.recent != 0 && at-s.index(s.recent) < len(now)/20
+		a.MayBeOlder = s.startsLastPeriod(at)
 	}
 	return a
 }
 
-// attributes returns the attributes of a suspected cause.
+// startsLastPeriod reports whether an onset directly follows the last gap in the cases. The onset is only an estimate, so it allows for
+// a few cases that did not fail.
+func (s *sample) startsLastPeriod(onset int) bool {
+	return s.recent != 0 && onset-s.index(s.recent) < (len(s.cases)-onset)/20
+}
+
+// attributes returns the attributes of a suspected cause, most specific first.
 func (s *sample) attributes(c candidate) (list Attributes) {
-	for _, n := range c.factors {
+	for _, n := range slices.Concat(c.factors, c.equivalents) {
 		list = append(list, s.values[n])
 	}
+	slices.SortStableFunc(list, func(a, b chats.DimensionValue) int { return cmp.Compare(b.Dimension, a.Dimension) })
 	return list
 }
 

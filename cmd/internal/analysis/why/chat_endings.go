@@ -18,7 +18,7 @@ const (
 // EndingCount counts the chats with one ending (Bad) among all chats.
 type EndingCount struct {
 	Ending
-	Now, Before Share
+	Now, Before, Overall Share
 }
 
 func endingOf(chat *chats.Record) Ending {
@@ -33,7 +33,7 @@ func endingOf(chat *chats.Record) Ending {
 	return AfterFallback
 }
 
-func countEndings(now, before []judgedCase) (list []EndingCount) {
+func countEndings(now, before, all []judgedCase) (list []EndingCount) {
 	for ending := NeverAnswered; ending <= AfterFallback; ending++ {
 		count := func(cases []judgedCase) (s Share) {
 			for i := range cases {
@@ -41,7 +41,7 @@ func countEndings(now, before []judgedCase) (list []EndingCount) {
 			}
 			return s
 		}
-		list = append(list, EndingCount{ending, count(now), count(before)})
+		list = append(list, EndingCount{ending, count(now), count(before), count(all)})
 	}
 	return list
 }

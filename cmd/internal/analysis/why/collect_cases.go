@@ -58,6 +58,7 @@ type Cases struct {
 	set        *collectors.Set
 	zone       *time.Location
 	judged     []judgedCase
+	lastActive []int64               // of each chat, if the question has an idle timeout
 	factorSets map[string]*factorSet // keyed by the encoded attribute IDs
 	sources    sources
 	rejections *rejectionLog
@@ -79,7 +80,6 @@ func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
 	}
 	reader, set := chats.New(cfg, o)
 	log := &rejectionLog{}
-	set.OnClock(func(next int64) { log.advance(set, next) })
 	set.OnReject(log.add)
 	create := func(q *Question) *Cases {
 		return &Cases{
@@ -91,6 +91,12 @@ func New(question *Question, cfg collectors.Config) (*Cases, *collectors.Set) {
 	if question.second != nil {
 		c.second = create(question.second)
 	}
+	set.OnClock(func(next int64) {
+		log.advance(set, next)
+		if question.finalAt != nil && !c.Until.IsZero() && next > c.Until.UnixNano() {
+			reader.Tallies = nil // The chats count as they stood at the end of the period.
+		}
+	})
 	reader.Emit = func(record *chats.Record) {
 		for each := c; each != nil; each = each.second {
 			each.add(record, c.Until)
@@ -123,8 +129,13 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 			add(judgedCase{at: in.At, amount: float32(amount), counter: in.Counter}, c.factorsOf(record, in))
 		}
 	}
-	if !until.IsZero() && q.idleTimeout > 0 {
-		record = c.AsOf(record, until.UnixNano(), math.MaxInt64)
+	if q.idleTimeout > 0 {
+		record = c.asOf(record, until, from.segment)
+	}
+	if q.finalAt != nil && !until.IsZero() && record.RequestedAt > until.UnixNano() {
+		record = new(*record)
+		record.RequestedAt = 0
+		record.End.Requested = false
 	}
 	if record == nil {
 		return
@@ -144,9 +155,35 @@ func (c *Cases) add(record *chats.Record, until time.Time) {
 		in := judgedCase{at: record.Last, amount: float32(numerator.In(record)), counter: numerator.ID, ending: endingOf(record)}
 		if q.Traffic {
 			in.at = record.Start
+		} else if q.finalAt != nil {
+			in.at = q.finalAt(record)
 		}
 		add(in, c.factorsOf(record, &chats.Case{Turn: record.Turn}))
 	}
+}
+
+// asOf returns a record as it stood at its last pause before until, or nil if it had no such pause. It also notes the chat for ActiveAfter.
+func (c *Cases) asOf(record *chats.Record, until time.Time, segment uint32) *chats.Record {
+	state := record
+	if !until.IsZero() {
+		state = c.AsOf(record, until.UnixNano(), math.MaxInt64)
+	}
+	isInPeriod := until.IsZero() || record.Start <= until.UnixNano()
+	isRelevant := record.End.Requested || !c.question.ServiceDesk
+	if record.IsChat() && isInPeriod && isRelevant && c.Selects(segment) {
+		c.lastActive = append(c.lastActive, cmp.Or(state, record).Last)
+	}
+	return state
+}
+
+// ActiveAfter returns the number of chats that are left out if the analysis ends at the given time, because they were active later.
+func (c *Cases) ActiveAfter(t time.Time) (n int) {
+	for _, last := range c.lastActive {
+		if last > t.UnixNano() {
+			n++
+		}
+	}
+	return n
 }
 
 func (c *Cases) internFactors(ids []uint32) *factorSet {

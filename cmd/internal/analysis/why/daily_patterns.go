@@ -25,6 +25,8 @@ const (
 	// maxUsualGrowth is the factor by which an attribute's share of the traffic can exceed its share in the same hours of earlier days
 	// without counting as growth.
 	maxUsualGrowth = 2
+	// maxWeeklyOddsRatio limits how much worse a bot can be at the same time of each week. As in reports, anything worse is a repeated outage.
+	maxWeeklyOddsRatio = 3
 )
 
 // Pattern is a rise in failures that recurs at the same local time, such as a service desk that closes every evening.
@@ -130,6 +132,11 @@ func (s *sample) compareHours(c candidate, from, to, history, cycle int, keep fu
 		h.explained = max(min(h.explained, partlyUsual), explainedPart(now.matching, same.matching, other.matching))
 		h.excess = excessScore(minOddsRatio, now.matching, same.matching, now.matching, same.matching)
 	}
+	isSevere := now.all.odds() > maxWeeklyOddsRatio*other.all.odds()
+	isSevereForCandidate := gotWorse && now.matching.odds() > maxWeeklyOddsRatio*other.matching.odds()
+	if cycle == week && s.alwaysOpen && (isSevere || isSevereForCandidate) {
+		h.explained = 0
+	}
 	if c.factors != nil { // The candidate is the best of many attributes.
 		h.excess -= math.Log(float64(len(s.values)))
 	}
@@ -179,14 +186,6 @@ func (s *sample) skipUsualHours(c candidate, from int) int {
 
 // without returns a copy of the sample without the cases that belong to the pattern, on any day.
 func (s *sample) without(p pattern) *sample {
-	rest := *s
-	rest.cases = make([]judgedCase, 0, len(s.cases))
-	rest.weight = make([]float64, 0, len(s.cases))
-	for i, n := range s.occurrences(p.period, p.cycle) {
-		if n == 0 || !p.matches(&s.cases[i]) {
-			rest.cases = append(rest.cases, s.cases[i])
-			rest.weight = append(rest.weight, s.weight[i])
-		}
-	}
-	return &rest
+	occurrences := s.occurrences(p.period, p.cycle)
+	return s.filter(func(i int) bool { return occurrences[i] == 0 || !p.matches(&s.cases[i]) })
 }

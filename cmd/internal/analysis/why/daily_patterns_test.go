@@ -111,7 +111,7 @@ func TestDailyPatternsAreToldApartFromIncidents(t *testing.T) {
 				rng := rand.New(rand.NewPCG(seed, 1))
 				start := time.Date(2026, 3, 20+rng.IntN(8), 0, 0, 0, 0, zone)
 				end := time.Date(2026, 3, start.Day()+3+rng.IntN(5), c.from, rng.IntN(60*(c.to-c.from)), 0, 0, zone)
-				a := dailyTraffic(rng, start, end, c.perHour, c.rate).compare(time.Time{}, end)
+				a := dailyTraffic(rng, start, end, c.perHour, c.rate).answer(time.Time{}, end)
 				switch {
 				case a.Causes == nil && c.want == none,
 					a.Causes != nil && (slices.Contains(a.Causes[0].Values.Names(), c.want) || c.want == "" && a.Causes[0].Values == nil):
@@ -131,7 +131,7 @@ func TestHolidayBeginsInTheMorningRatherThanOnTheEveningBefore(t *testing.T) {
 	opening, end := start.Add(103*time.Hour), start.Add(110*time.Hour)
 	a := dailyTraffic(rand.New(rand.NewPCG(1, 1)), start, end, 40, func(m moment) float64 {
 		return rateIf(m.atNight() || m.After(opening), 1, 0.08)
-	}).compare(time.Time{}, end)
+	}).answer(time.Time{}, end)
 	require.Len(t, a.Causes, 1)
 	require.WithinDuration(t, opening, a.Since, 30*time.Minute)
 }
@@ -148,7 +148,7 @@ func TestPatternsStayVisible(t *testing.T) {
 	} {
 		t.Run(name, func(t *testing.T) {
 			rate := func(m moment) float64 { return rateIf(c.closed(m), 1, 0.05) }
-			a := dailyTraffic(rand.New(rand.NewPCG(1, 1)), monday, c.end, 40, rate).compare(time.Time{}, c.end)
+			a := dailyTraffic(rand.New(rand.NewPCG(1, 1)), monday, c.end, 40, rate).answer(time.Time{}, c.end)
 			require.Empty(t, a.Causes)
 			require.Len(t, a.Patterns, 1)
 			require.Equal(t, c.weekly, a.Patterns[0].Weekly)
@@ -170,7 +170,7 @@ func TestOnsetIsFoundDespiteGaps(t *testing.T) {
 			return at.Hour() < 12 || at.Hour() >= 16 || at.Day() > 2 && at.Day() < 7
 		}), s.values)
 		s.recent = end.Add(-4 * time.Hour).UnixNano()
-		a := s.compare(time.Time{}, end)
+		a := s.answer(time.Time{}, end)
 		require.Len(t, a.Causes, 1, age)
 		require.Equal(t, []string{"tool crm"}, a.Causes[0].Values.Names())
 		require.WithinDuration(t, end.Add(-min(age, 4*time.Hour)), a.Since, 10*time.Minute)

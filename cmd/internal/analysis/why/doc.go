@@ -10,6 +10,7 @@
 //     It then searches for factors that have more bad cases than before (find_causes.go) and returns an Answer (answer.go).
 //     It estimates when the problem began (find_onset.go), and then picks the factors (rank_candidates.go) with the strongest
 //     evidence (evidence_scores.go) among the weighted cases (weighted_sample.go).
+//   - The comparison leaves out earlier outages (earlier_outages.go), and the time after the problem has ended (find_end.go).
 //   - If that finds nothing, a new version is compared with the versions that ran at the same time (compare_releases.go).
 //   - A fall in traffic has no bad cases, so it is compared with earlier days instead (missing_chats.go).
 //   - A rise that recurs at the same local time on earlier days is a Pattern, not a Cause (daily_patterns.go).

@@ -155,7 +155,7 @@ func TestStepsOfTheSearchMatchGoldenFile(t *testing.T) {
 			if seed == 2 {
 				from = end.Add(-9 * time.Hour)
 			}
-			text.WriteString(describeAnswer(new(s.compare(from, end))))
+			text.WriteString(describeAnswer(new(s.answer(from, end))))
 		}
 	}
 	golden.File(t, "testdata/search_steps.txt", text.String())

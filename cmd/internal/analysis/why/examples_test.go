@@ -154,6 +154,12 @@ func describeAnswer(a *Answer) string {
 	var text strings.Builder
 	add := func(format string, args ...any) { fmt.Fprintf(&text, format+"\n", args...) }
 	add("%v to %v from %s until %s", a.Before, a.Now, describeTime(a.Since), describeTime(a.Until))
+	if !a.Ended.IsZero() {
+		add("ended at %s, then %v", describeTime(a.Ended), a.After)
+	}
+	for _, o := range a.Outages {
+		add("outage [%s] from %s to %s: %v", o.Values, describeTime(o.From), describeTime(o.To), o.Share)
+	}
 	for _, c := range a.Causes {
 		add("cause [%s]: %v to %v, %d expected cases, %d examples", c.Values, c.Before, c.Share, c.ExpectedCases, len(c.Chats))
 	}

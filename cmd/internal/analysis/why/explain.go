@@ -45,8 +45,9 @@ func (c *Cases) explainItems(from, until time.Time) Answer {
 	return best
 }
 
-// explainCases tries the criteria of a question in turn. It returns the first answer that has a cause, or else the first answer.
-func (c *Cases) explainCases(q *Question, cases []judgedCase, from, until time.Time) (first Answer) {
+// explainCases tries the criteria of a question in turn. It returns the first answer that has a cause, or else the first answer. A problem
+// has ended only if no other criterion finds a cause after the end, because replies can be far faster again and still be too slow.
+func (c *Cases) explainCases(q *Question, cases []judgedCase, from, until time.Time) (best Answer) {
 	for i, criterion := range q.criteria(baselineAmounts(cases, from)) {
 		for j := range cases {
 			cases[j].bad = criterion.fails(cases[j].amount)
@@ -54,14 +55,17 @@ func (c *Cases) explainCases(q *Question, cases []judgedCase, from, until time.T
 		a := c.compareAcrossGaps(cases, from, until)
 		a.Question = new(*q)
 		a.Question.predicate = criterion.predicate
-		if a.Causes != nil {
-			return a
+		switch {
+		case i == 0, a.Causes != nil && best.Causes == nil:
+			best = a
+		case a.Causes != nil && (a.follows(&best) || c.compare(cases, best.Ended, until).Causes != nil):
+			best = a
 		}
-		if i == 0 {
-			first = a
+		if best.Causes != nil && best.Ended.IsZero() {
+			break
 		}
 	}
-	return first
+	return best
 }
 
 // baselineAmounts returns the amounts of the cases before from or, if there are none, of the older half of the cases.
@@ -78,7 +82,18 @@ func (a *Answer) isStrongerThan(b *Answer) bool {
 	if (a.Causes == nil) != (b.Causes == nil) {
 		return a.Causes != nil
 	}
+	if a.Ended.IsZero() != b.Ended.IsZero() {
+		return a.Ended.IsZero()
+	}
+	if a.follows(b) || b.follows(a) {
+		return a.follows(b)
+	}
 	return a.evidence() > b.evidence()
+}
+
+// follows reports whether a is about a problem that began after the problem of b had ended.
+func (a *Answer) follows(b *Answer) bool {
+	return a.Causes != nil && !b.Ended.IsZero() && a.Since.After(b.Ended)
 }
 
 // evidence returns the score (see differenceScore) of the rise in the first cause, or in all cases if no cause has a past to compare with.

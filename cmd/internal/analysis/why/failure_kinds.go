@@ -28,6 +28,10 @@ type Question struct {
 	// idleTimeout is how long a chat that is still open must be quiet before it is judged. It is the same on all channels. Otherwise
 	// an abandoned messenger chat would not be counted for a day, while a successful chat often ends immediately.
 	idleTimeout time.Duration
+	// finalAt is set instead of idleTimeout if no later event can undo a chat's failure. All chats then count as they stand, as they
+	// do in alerts, at the time that finalAt returns. That time must not be the chat's last activity, because the latest cases would
+	// then be all chats that are open, and long chats fail more often.
+	finalAt func(*chats.Record) int64
 	// perTurn looks for causes only in the turn (user message and reply) that failed, instead of in
 	// the whole chat. If whole chats are judged, the last turn is used.
 	perTurn bool

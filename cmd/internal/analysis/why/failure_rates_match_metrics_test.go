@@ -76,7 +76,7 @@ func TestSharesEqualMetrics(t *testing.T) {
 			}
 			closeChats(set)
 			a := c.explainItems(time.Time{}, time.Unix(0, set.Clock()))
-			total := a.Now.Plus(a.Before)
+			total := a.Overall
 			require.EqualValues(t, sum(series.whole), total.All)
 			if series.part != "" { // otherwise, the threshold follows from the data
 				require.EqualValues(t, sum(series.part), total.Bad)

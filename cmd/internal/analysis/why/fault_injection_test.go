@@ -56,7 +56,7 @@ var faults = map[string]fault{
 		e.Resolved, e.Fallback = false, e.Kind == event.MessageBot
 		return true
 	}},
-	"a slow provider": {"BotAnswersSlow", "model claude-haiku-4-5|topic general|agent General enquiries|agent General enquiries+model claude-haiku-4-5", func(e *event.Event) bool { return e.Kind == event.LLMCalled && e.Model == "claude-haiku-4-5" }, func() func(*event.Event) bool {
+	"a slow provider": {"BotAnswersSlow", "model claude-haiku-4-5|topic general|agent General enquiries|agent General enquiries+model claude-haiku-4-5|agent General enquiries+model claude-haiku-4-5+topic general", func(e *event.Event) bool { return e.Kind == event.LLMCalled && e.Model == "claude-haiku-4-5" }, func() func(*event.Event) bool {
 		calls := map[string]string{} // last model called in each chat
 		return func(e *event.Event) bool {
 			if e.Kind == event.LLMCalled {

@@ -2,7 +2,11 @@ package why
 
 import "time"
 
-const maxCauses = 3
+const (
+	maxCauses = 3
+	// A problem with this much evidence and this rise in the odds of failure is named even if worse problems have happened before.
+	undeniableScore, undeniableOddsRatio = 25, 10
+)
 
 // finding is the result of a search for causes.
 type finding struct {
@@ -99,6 +103,10 @@ func (s *sample) isUnprecedented(c candidate, from int, keep func(*judgedCase) b
 			before = before.plus(s.tallyOf(i))
 		}
 		spans[span] = t
+	}
+	_, now := s.countPairs(from, len(s.cases), keep, c)
+	if c.score >= undeniableScore && now.odds() >= undeniableOddsRatio*before.odds() {
+		return true
 	}
 	for span, t := range spans {
 		if excessScore(minOddsRatio, t.matching, before.minus(t.matching), t.all, allBefore.minus(t.all)) < c.score {

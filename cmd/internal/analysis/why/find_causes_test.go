@@ -44,25 +44,25 @@ func TestCompareNamesGrownAndNewValues(t *testing.T) {
 	add(200, 2, 15)
 	from, until := time.Unix(0, cases[old].at), time.Unix(0, cases[len(cases)-1].at)
 	require.Equal(t, Answer{
-		Since: from, Until: until, Now: Share{2 + 50, 200}, Before: before, Chats: []string{"1199", "1194"},
+		Since: from, Until: until, Now: Share{2 + 50, 200}, Before: before, Overall: before.Plus(Share{2 + 50, 200}), Chats: []string{"1199", "1194"},
 		Causes: []Cause{{Values: Attributes{values[2]}, Share: Share{50, 150}, Before: Share{50, 150}, ExpectedCases: 30, Chats: []string{"1194", "1188"}}},
 		Rest:   &Group{Status: Unaffected, Now: Share{2, 50}, Before: Share{34, 850}},
-	}, newSample(cases, values).compare(from, until))
+	}, newSample(cases, values).answer(from, until))
 
 	cases = cases[:old]
 	add(40, 3, 10)
-	answer := newSample(cases, values).compare(from, until)
+	answer := newSample(cases, values).answer(from, until)
 	require.Equal(t, before, answer.Before)
 	require.Equal(t, []Cause{{Values: Attributes{values[3]}, Share: Share{20, 20}, Chats: []string{"1028", "1026"}}}, answer.Causes)
 
 	cases = cases[:old]
 	add(20, 3, minCases-1)
-	answer = newSample(cases, values).compare(from, until)
+	answer = newSample(cases, values).answer(from, until)
 	require.Nil(t, answer.Causes[0].Values, "a value with so few cases must not be named")
 
 	cases, every[1] = cases[:old], 3
 	add(600, 2, 2)
-	answer = newSample(cases, values).compare(from, until)
+	answer = newSample(cases, values).answer(from, until)
 	require.Equal(t, []string{"device desktop"}, answer.Causes[0].Values.Names(), "a value can be the cause even if 90% of the cases have it")
 }
 
@@ -85,7 +85,7 @@ func TestToolErrorIsPreferredOverTool(t *testing.T) {
 		}
 		cases = append(cases, in)
 	}
-	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, values).compare(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Values.Names())
+	require.Equal(t, []string{"tool crm: 503"}, newSample(cases, values).answer(time.Unix(0, cases[old].at), time.Time{}).Causes[0].Values.Names())
 }
 
 func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
@@ -97,9 +97,15 @@ func TestPairIsNamedIfNeitherValueExplainsFailures(t *testing.T) {
 		broken := i >= old && channel == 2 && model == 4
 		cases = append(cases, newCase(origin{User: uint64(i + 1)}, i, broken || i%21 == 0, channel, model))
 	}
-	answer := newSample(cases, values).compare(time.Time{}, time.Time{})
+	answer := newSample(cases, values).answer(time.Time{}, time.Time{})
 	require.Equal(t, [][]string{{"model b", "channel sms"}}, [][]string{answer.Causes[0].Values.Names()})
 	require.Len(t, answer.Causes, 1)
 	require.Equal(t, Share{100, 100}, answer.Causes[0].Share)
 	require.Equal(t, time.Unix(0, cases[old+3].at), answer.Since, "the onset is the first broken case")
+}
+
+// answer returns only the first result of explain.
+func (s *sample) answer(from, until time.Time) Answer {
+	a, _ := s.explain(from, until)
+	return a
 }

@@ -27,15 +27,14 @@ func (s *sample) onset() int {
 	return at
 }
 
-// candidateOnset returns the index in s.cases at which the suspected cause c most likely began to
-// fail more often. The second argument is an initial estimate of that index.
-func (s *sample) candidateOnset(c candidate, from int) int {
-	before := share(s.cases[:from], c)
-	// There are two ways in which c can cause more failures. If its failure rate rose, look only at
-	// the traffic that matches c. If its traffic grew or is new, count all other traffic as
-	// successful, so that the growth shows up as a rise in the overall failure rate.
-	gotWorse := before.All >= minCases && share(s.cases[from:], c).clearlyWorseThan(before)
-	bad := func(i int) tally {
+// outcomes returns how the case with an index counts for a suspected cause.
+type outcomes func(i int) tally
+
+// outcomes covers the two ways in which c can cause more failures. If its failure rate rose, only the traffic that matches c
+// counts. If its traffic grew or is new, all other traffic counts as successful, so that the growth shows up as a rise in the
+// overall failure rate.
+func (s *sample) outcomes(c candidate, gotWorse bool) outcomes {
+	return func(i int) tally {
 		switch {
 		case c.matches(&s.cases[i]):
 			return s.tallyOf(i)
@@ -44,10 +43,20 @@ func (s *sample) candidateOnset(c candidate, from int) int {
 		}
 		return tally{all: s.weight[i]}
 	}
-	var was, now tally
-	for i := range s.cases {
-		was = was.plus(bad(i))
-	}
+}
+
+// gotWorse reports whether the failure rate of the suspected cause c is clearly higher from the given index on.
+func (s *sample) gotWorse(c candidate, from int) bool {
+	before := share(s.cases[:from], c)
+	return before.All >= minCases && share(s.cases[from:], c).clearlyWorseThan(before)
+}
+
+// candidateOnset returns the index in s.cases at which the suspected cause c most likely began to
+// fail more often. The second argument is an initial estimate of that index.
+func (s *sample) candidateOnset(c candidate, from int) int {
+	bad := s.outcomes(c, s.gotWorse(c, from))
+	was := bad.sum(0, len(s.cases))
+	var now tally
 	logLikelihood := func(t tally) float64 { return t.all * divergence(t.rate(), 0.5) }
 	best := 0.0
 	at := len(s.cases)

@@ -70,6 +70,7 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	a := Answer{Question: c.question, Since: from, Until: until, Rejections: c.rejections.rise(c.set, until)}
 	if days == nil {
 		a.Now.All = len(s.cases)
+		a.Overall = a.Now
 		return a
 	}
 	slices.SortFunc(days, func(a, b []float64) int { return int(a[0] - b[0]) })
@@ -78,6 +79,7 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	missing := func(id int) Share { return Share{Bad: int(max(0, usual[id]-now[id])), All: int(usual[id])} }
 	a.Now = missing(0)
 	a.Before = Share{All: int(usual[0])}
+	a.Overall = a.Now.Plus(a.Before)
 	cause := Cause{Share: a.Now, Before: a.Before}
 	for id := 1; id < len(c.Values); id++ {
 		group := missing(id)

@@ -11,11 +11,17 @@ func (c *Cases) compareAcrossGaps(cases []judgedCase, from, until time.Time) Ans
 	if !from.IsZero() || foundOnset {
 		return best
 	}
-	// The split between healthy and affected periods gives the largest rise.
-	rise := func(a *Answer) float64 { return a.Now.Percent() - a.Before.Percent() }
+	// The split between healthy and affected periods gives the largest rise, provided that no affected period is left out as an outage.
+	rise := func(a *Answer) float64 {
+		before := a.Before
+		for _, o := range a.Outages {
+			before = before.Plus(o.Share)
+		}
+		return a.Now.Percent() - before.Percent()
+	}
 	for i := len(c.Periods) - 2; i > 0; i-- {
 		a := c.compare(cases, c.Periods[i].From, until)
-		if a.Causes == nil {
+		if a.Causes == nil || best.follows(&a) {
 			continue
 		}
 		if best.Causes == nil || rise(&a) > rise(&best) {

@@ -27,7 +27,7 @@ var questions = []Question{
 	},
 	{
 		names: []string{"BotHandoverRateHigh", "Chat handover rate"}, Cases: "chats", predicate: "had a handover request",
-		measure: handoverRate, idleTimeout: quietTime, needs: "handover requests",
+		measure: handoverRate, finalAt: requestOrStart, needs: "handover requests",
 	},
 	{
 		names: []string{"Containment rate"}, Cases: "chats", predicate: "were escalated to a human agent or abandoned",
@@ -112,14 +112,14 @@ var questions = []Question{
 	},
 	{
 		names: []string{"BotModelCostHigh", "Cost per chat"}, Cases: "chats", predicate: "cost LIMIT ITEM",
-		measure: chats.CostPerChat, idleTimeout: quietTime,
+		measure: chats.CostPerChat, finalAt: chatStart,
 	},
 	{
 		names: []string{"BotTrafficStopped", "Chats with a user message"}, Cases: "expected chats", predicate: "did not take place",
 		measure: abandonmentRate, Traffic: true, lastDimension: chats.Segment,
 	},
-	aboutChats(chats.TokensPerChat, "used LIMIT tokens"),
-	aboutChats(chats.BotMessagesPerChat, "had LIMIT bot messages"),
+	aboutTotals(chats.TokensPerChat, "used LIMIT tokens"),
+	aboutTotals(chats.BotMessagesPerChat, "had LIMIT bot messages"),
 	aboutChats(chats.UnengagedRate, "had no user message"),
 	aboutChats(chats.SingleMessageRate, "ended after one message"),
 	aboutChats(chats.ChatsWithCost, "had no cost"),
@@ -135,6 +135,15 @@ var questions = []Question{
 		names: []string{chats.UnpricedRate.Name}, Cases: "LLM calls", predicate: "had no price",
 		measure: chats.UnpricedRate, perTurn: true, calls: true,
 	},
+}
+
+func chatStart(chat *chats.Record) int64 { return chat.StartedAt }
+
+func requestOrStart(chat *chats.Record) int64 { return max(chat.RequestedAt, chat.StartedAt) }
+
+// aboutTotals returns a question about an amount that can only grow during a chat.
+func aboutTotals(m chats.Measure, predicate string) Question {
+	return Question{names: []string{m.Name}, Cases: "chats", predicate: predicate, measure: m, perChat: true, finalAt: chatStart}
 }
 
 // aboutChats returns a question whose cases are whole chats.

@@ -83,7 +83,7 @@ func TestThresholdsFollowTheBaseline(t *testing.T) {
 
 func TestOnlyMissedHandoversWaitForASlowServiceDesk(t *testing.T) {
 	for name, want := range map[string]time.Duration{
-		"Missed handover rate": 90 * time.Minute, "Chat handover rate": 10 * time.Minute, "Average handover wait time": 0,
+		"Missed handover rate": 90 * time.Minute, "Chat handover rate": 0, "BotHandoverFell": 10 * time.Minute, "Average handover wait time": 0,
 	} {
 		c, _ := explainExample(t, name+"\n0-1 1 ask handover 45m accept")
 		assert.Equal(t, want, hour("11").Sub(c.JudgedUntil()), name)

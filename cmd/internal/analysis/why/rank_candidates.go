@@ -35,6 +35,10 @@ const (
 	maxPaired       = 8   // number of the best attributes that are combined with a second attribute
 	onsetsTried     = 20  // number of independent start times that falsePositiveRate allows for
 	maxAttributes   = 3   // of one cause
+
+	// nearly is the share of the cases from which "nearly all" applies. A provider, model or tool is named beside a cause even if they
+	// share only mostCases and mostFailures, because it is the more likely place of a fault.
+	nearly, mostCases, mostFailures = 0.98, 0.8, 0.9
 )
 
 // candidate is a possible cause with its excessScore. Its factors are attribute IDs, and it matches
@@ -43,6 +47,8 @@ const (
 type candidate struct {
 	factors []uint32
 	score   float64
+	// equivalents are attributes that have nearly the same cases as a factor. They are named with the factors, but need not match.
+	equivalents []uint32
 }
 
 func (c candidate) matches(in *judgedCase) bool {
@@ -62,7 +68,6 @@ func matchesAny(list []candidate, in *judgedCase) bool {
 //   - Nearly all traffic has it, both now and before.
 //   - It nearly always failed before too (see inherentRate), and is not itself an error.
 func (s *sample) canBeCause(n int, now, before, allNow, allBefore tally) bool {
-	const nearly = 0.98
 	isEverywhere := now.all >= nearly*allNow.all && before.all >= nearly*allBefore.all
 	failsByDesign := before.all >= minBad && before.bad >= inherentRate*before.all && s.values[n].Error == ""
 	return now.all >= minCases && !isEverywhere && !failsByDesign
@@ -125,7 +130,7 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 		}
 		tried++
 		if score := s.attributeScore(n, now[n], before[n], all); score > 0 {
-			singles = append(singles, candidate{[]uint32{uint32(n)}, score})
+			singles = append(singles, candidate{factors: []uint32{uint32(n)}, score: score})
 		}
 	}
 	slices.SortFunc(singles, func(a, b candidate) int { return cmp.Compare(b.score, a.score) })
@@ -153,7 +158,8 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 		pair, both := s.countPairs(from, len(s.cases), keep, c)
 		pairBefore, bothBefore := s.countPairs(0, from, keep, c)
 		for n := range pair {
-			if n == first || pair[n].all < minCases || !s.canBlameTraffic(n, all) {
+			addsNothing := pair[n].all >= nearly*both.all && pairBefore[n].all >= nearly*bothBefore.all // such as the only bot
+			if addsNothing || pair[n].all < minCases || !s.canBlameTraffic(n, all) {
 				continue
 			}
 			score := excessScore(minOddsRatio, pair[n], pairBefore[n], allNow, allBefore)
@@ -162,7 +168,7 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 					excessScore(minOddsRatio, pair[n], pairBefore[n], now[n], before[n]))
 			}
 			if score > best.score+margin {
-				best = candidate{[]uint32{c.factors[0], uint32(n)}, score}
+				best = candidate{factors: []uint32{c.factors[0], uint32(n)}, score: score}
 				margin = 1
 			}
 		}
@@ -173,25 +179,50 @@ func (s *sample) bestCandidate(from int, keep func(*judgedCase) bool) candidate 
 	if math.Erfc(math.Sqrt(best.score))/2*float64(tried)*onsetsTried > falsePositiveRate {
 		return candidate{}
 	}
-	best.factors = s.addEquivalents(best.factors, now, before, allNow)
+	s.addEquivalents(&best, from, keep)
 	return best
 }
 
-// addEquivalents extends a cause with the attributes that explain the failures equally well,
-// because they have exactly the same counts. An example is a provider with only one model. If calls
-// are analyzed and the cause has no attribute, it adds the provider, model or tool that all calls
-// share. It returns at most three attributes.
-func (s *sample) addEquivalents(factors []uint32, now, before []tally, allNow tally) []uint32 {
-	list := slices.Clone(factors)
-	for i, v := range s.values {
-		n := uint32(i)
-		hasSameCounts := len(factors) == 1 && n != factors[0] && now[n] == now[factors[0]] && before[n] == before[factors[0]]
-		isCalled := s.calls && v.Dimension >= chats.Provider && v.Dimension <= chats.Tool
-		explainsAllCalls := factors == nil && isCalled && now[n] == allNow
-		if hasSameCounts || explainsAllCalls {
-			list = append(list, n)
+// addEquivalents extends a cause with the attributes that explain the failures equally well, because they have nearly the same
+// cases. An example is an agent with only one tool. If calls are analyzed and the cause has no attribute, it adds the provider,
+// model or tool that all calls share. The cause gets at most three attributes, and the most specific are preferred.
+func (s *sample) addEquivalents(c *candidate, from int, keep func(*judgedCase) bool) {
+	now, allNow := s.count(from, len(s.cases), keep)
+	before, allBefore := s.count(0, from, keep)
+	isCalled := func(n int) bool {
+		return s.values[n].Dimension >= chats.Provider && s.values[n].Dimension <= chats.Tool
+	}
+	var list []uint32
+	for n := range now {
+		if c.factors == nil && s.calls && isCalled(n) && now[n] == allNow {
+			list = append(list, uint32(n))
 		}
 	}
-	slices.SortFunc(list, func(a, b uint32) int { return cmp.Compare(s.values[b].Dimension, s.values[a].Dimension) }) // most specific first
-	return list[:min(len(list), maxAttributes)]
+	for _, factor := range c.factors {
+		single := candidate{factors: []uint32{factor}}
+		both, _ := s.countPairs(from, len(s.cases), keep, single)
+		bothBefore, _ := s.countPairs(0, from, keep, single)
+		for n := range now {
+			needed := nearly
+			past := max(before[n].all, before[factor].all)
+			if isCalled(n) && s.values[n].Error == "" {
+				needed = mostCases
+				past = before[n].all // An agent may call a tool in more of its chats once the tool fails.
+			}
+			sharesCases := both[n].all >= needed*max(now[n].all, now[factor].all)
+			sharesPast := both[n].all+bothBefore[n].all >= needed*(now[n].all+past)
+			sharesFailures := both[n].bad >= mostFailures*max(now[n].bad, now[factor].bad)
+			isNamed := slices.Contains(c.factors, uint32(n)) || slices.Contains(list, uint32(n))
+			if sharesCases && sharesPast && sharesFailures && !isNamed && s.canBeCause(n, now[n], before[n], allNow, allBefore) {
+				list = append(list, uint32(n))
+			}
+		}
+	}
+	slices.SortStableFunc(list, func(a, b uint32) int { return cmp.Compare(s.values[b].Dimension, s.values[a].Dimension) })
+	list = list[:min(len(list), maxAttributes-len(c.factors))]
+	if c.factors == nil {
+		c.factors = list
+	} else {
+		c.equivalents = list
+	}
 }

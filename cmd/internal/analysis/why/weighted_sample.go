@@ -24,6 +24,8 @@ type sample struct {
 	ownPastOnly bool
 	// byRelease is true if the cases are sorted by release instead of time, so that naming a release would explain nothing.
 	byRelease bool
+	// alwaysOpen is true unless the failures depend on a service desk, which may be closed on the same days of each week.
+	alwaysOpen bool
 
 	zone *time.Location // time zone of daily patterns
 	// recent is the start of the last of Cases.Periods in Unix nanoseconds, or 0 if the cases have no gaps. The earlier periods serve
@@ -50,6 +52,28 @@ func newSample(cases []judgedCase, values []chats.DimensionValue) *sample {
 		s.weight = append(s.weight, w)
 	}
 	return s
+}
+
+// filter returns a copy of the sample with the cases whose indexes keep accepts.
+func (s *sample) filter(keep func(i int) bool) *sample {
+	rest := *s
+	rest.cases = make([]judgedCase, 0, len(s.cases))
+	rest.weight = make([]float64, 0, len(s.cases))
+	for i := range s.cases {
+		if keep(i) {
+			rest.cases = append(rest.cases, s.cases[i])
+			rest.weight = append(rest.weight, s.weight[i])
+		}
+	}
+	return &rest
+}
+
+// upTo returns the sample of the cases before an index.
+func (s *sample) upTo(end int) *sample {
+	first := *s
+	first.cases = s.cases[:end]
+	first.weight = s.weight[:end]
+	return &first
 }
 
 // weightedPercent returns the value for Answer.Weighted.
