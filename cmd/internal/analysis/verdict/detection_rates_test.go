@@ -261,13 +261,14 @@ func TestCanaryThatGetsOnlyTheDifficultChannelIsApprovedIfThatIsDueToRouting(t *
 	testutil.Slow(t)
 	s, easy, hard := newStream(), healthy(), healthy()
 	hard.channel, hard.handover, hard.chats = "voice", 0.5, 1500
-	s.add(1, easy)
-	s.add(1, hard)
-	s.add(1, hard)
 	s.add(0, easy)
 	s.add(0, hard)
-	hard.source = "/v2"
-	s.add(0, hard)
+	canary := hard
+	canary.source = "/v2"
+	s.add(0, canary)
+	hard.chats += canary.chats
+	s.add(1, easy)
+	s.add(1, hard)
 	r := s.judge(t, "/v1", "/v2", defaultTolerances)
 	require.Equal(t, MayStay, r.Verdict, findings(r))
 }
