@@ -84,7 +84,8 @@ func (s *incidentSearch) unlessOutlier(span int) observation {
 		return o
 	}
 	mayBeDailyRhythm := s.isTraffic() || s.factor(o, s.usual) < maxWeeklyFactor
-	if s.timeline.step != Day && mayBeDailyRhythm {
+	isQuietAnyway := s.isTraffic() && isWeekend(s.timeline.spans[span].From)
+	if s.timeline.step != Day && mayBeDailyRhythm || isQuietAnyway {
 		return o
 	}
 	return s.usual.scaledTo(o.cases)

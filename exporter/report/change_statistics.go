@@ -146,7 +146,7 @@ func deviations(s scale, now, before observation, swing float64) float64 {
 const (
 	minSwing        = 0.09
 	minTrafficSwing = 0.2
-	rhythmSwing     = 0.2 // the minimum for a comparison with other times of the week
+	rhythmSwing     = 0.17 // the minimum for a comparison with other times of the week
 	maxSwing        = 0.5
 	minDailyShifts  = 5
 	swingMargin     = 1.25 // allows for the error of the estimate

@@ -27,6 +27,9 @@ func (t *timeline) findUsual(s *kpiSeries) {
 		spans = t.stepIndexes()
 	}
 	typical := s.typical(spans)
+	if rest := t.outsideLongIncident(s, spans, typical); rest != nil {
+		typical = s.typical(rest)
+	}
 	var ordinary observation
 	for _, i := range spans {
 		if t.isOutlier(s, i, typical) {
@@ -74,16 +77,37 @@ func (s *kpiSeries) typical(spans []int) observation {
 	return observation{}
 }
 
+// outsideLongIncident returns the ordinary spans if even a typical span was part of an incident, and the period has only partly
+// recovered. The period is then far better than a typical span, but far worse than some spans. Otherwise, it returns nil.
+func (t *timeline) outsideLongIncident(s *kpiSeries, spans []int, typical observation) (rest []int) {
+	const minFactor = 2
+	calm := s.withSwing(minSwing)
+	isFarBetter := func(a, b observation) bool {
+		return calm.improvement(a, b) >= outlierDeviations && s.factor(a, b) >= minFactor
+	}
+	if s.before.cases == 0 || s.isTraffic() || !isFarBetter(s.now, typical) {
+		return nil
+	}
+	for _, i := range spans {
+		if isFarBetter(s.spans[i], t.sameWeekdayOrPeriod(s, i)) {
+			rest = append(rest, i)
+		}
+	}
+	return rest
+}
+
 // isOutlier reports whether a span was much worse than a typical span, and the weekly rhythm does not explain that.
 func (t *timeline) isOutlier(s *kpiSeries, span int, typical observation) bool {
 	o := s.spans[span]
 	isFarWorse := s.improvement(o, typical) <= -outlierDeviations
-	isOneOff := isFarWorse && s.improvement(o, t.sameWeekday(s, span)) <= -clearlyWorse
 	onWeekend := t.isDay(span) && isWeekend(t.spans[span].From)
-	if s.isTraffic() { // A bot can be closed on any day of the week, and weekends are quiet.
-		return isOneOff && !onWeekend && isWholeDays(t.spans[span])
+	if s.isTraffic() { // A bot can be closed on any day of the week, so only a one-off loss counts.
+		isOneOff := isFarWorse && s.improvement(o, t.sameWeekdayOrPeriod(s, span)) <= -clearlyWorse
+		hasSubstitute := !onWeekend || daysIn(t.previous) >= 7 // Working days cannot stand in for a quiet weekend alone.
+		return isOneOff && hasSubstitute && isWholeDays(t.spans[span])
 	}
 
+	isOneOff := isFarWorse && s.improvement(o, t.sameWeekday(s, span)) <= -clearlyWorse
 	limit := float64(maxWeeklyFactor)
 	if onWeekend {
 		limit = maxWeekendFactor
@@ -105,6 +129,15 @@ func (t *timeline) sameWeekday(s *kpiSeries, span int) (sum observation) {
 		}
 	}
 	return sum
+}
+
+// sameWeekdayOrPeriod is like sameWeekday, but returns the whole period for a working day that the period lacks.
+func (t *timeline) sameWeekdayOrPeriod(s *kpiSeries, span int) observation {
+	same := t.sameWeekday(s, span)
+	if same.cases == 0 && t.isDay(span) && !isWeekend(t.spans[span].From) {
+		return s.now
+	}
+	return same
 }
 
 // lacksSameTimes reports whether earlier incidents affected at least half of the steps' counterparts. The steps can then only be

@@ -60,10 +60,22 @@ func TestEarlierIncidentsAreNotUsual(t *testing.T) {
 		from, to string
 		want     []string
 	}{
-		"a calm week after an outage":   {edit: outage(4)},
-		"a fault after an outage":       {edit: combined(outage(4), ordersFail), want: ordersLines},
-		"a fault after three outages":   {edit: combined(outage(2, 4, 6), ordersFail), want: ordersLines},
-		"a fault after four bad days":   {edit: combined(outage(3, 4, 5, 6), ordersFail), want: ordersLines},
+		"a calm week after an outage": {edit: outage(4)},
+		"a fault after an outage":     {edit: combined(outage(4), ordersFail), want: ordersLines},
+		"a fault after three outages": {edit: combined(outage(2, 4, 6), ordersFail), want: ordersLines},
+		"a fault after four bad days": {edit: combined(outage(3, 4, 5, 6), ordersFail), want: ordersLines},
+		"a fault after six bad days":  {edit: combined(outage(3, 4, 5, 6, 7, 8), ordersFail), want: ordersLines},
+		"better working days, although weekends are better still": {
+			edit: combined(outage(2, 3, 4, 5, 6), onDays(usesOrders, failTool, 9, 10, 11, 12, 13)),
+			want: []string{"better: shop: Tool error rate 17.9% 71.4% -53.5 pp"}},
+		"fewer chats after an outage that included a Saturday": {
+			edit: combined(onDays(anyChat, dropChat, 4, 6, 7), onDays(usesWeb, dropChat, secondWeek...)),
+			want: []string{"shop: Chats 70 280 -75%", "mostly in channel web 0 210 -100%"}},
+		"a quiet Sunday after a Sunday without chats": {
+			edit: combined(onDays(anyChat, dropChat, 8), onDays(usesWeb, dropChat, 7, 14, 15)), from: "2026-03-15", to: "2026-03-15"},
+		"a day with few chats after days without any": {
+			edit: combined(onDays(anyChat, dropChat, 4, 5, 6), onDays(usesWeb, dropChat, 11)), from: "2026-03-11", to: "2026-03-11",
+			want: []string{"shop: Chats 10 40 -75%"}},
 		"a fault after a bad weekend":   {edit: combined(outage(7, 8), ordersFail), want: ordersLines},
 		"a calm day after an outage":    {edit: outage(4), from: "2026-03-11", to: "2026-03-11"},
 		"a day's fault after an outage": {edit: combined(outage(4), ordersFail), from: "2026-03-11", to: "2026-03-11", want: ordersLines},
