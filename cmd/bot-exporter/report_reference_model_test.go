@@ -466,8 +466,9 @@ func TestReportMatchesTheReferenceModel(t *testing.T) {
 	}
 	require.NoError(t, json.Unmarshal([]byte(out), &rows))
 	require.Equal(t, "Previous period: 2026-03-03T00:00:00Z/2026-03-04T00:00:00Z", rows[len(rows)-1].KPI)
+	require.Contains(t, rows[0].KPI, "Chosen period: 2026-03-04T00:00:00Z/2026-03-05T00:00:00Z")
 	used := map[string]bool{}
-	for _, r := range rows[:len(rows)-1] {
+	for _, r := range rows[1 : len(rows)-1] {
 		// The period is one day, so its users are those of the rolling window.
 		parts := rowName.FindStringSubmatch(strings.Replace(r.KPI, " (in period)", " (last 1d)", 1))
 		name := parts[1]
