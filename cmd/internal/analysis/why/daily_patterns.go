@@ -25,8 +25,9 @@ const (
 	// maxUsualGrowth is the factor by which an attribute's share of the traffic can exceed its share in the same hours of earlier days
 	// without counting as growth.
 	maxUsualGrowth = 2
-	// maxWeeklyOddsRatio limits how much worse a bot can be at the same time of each week. As in reports, anything worse is a repeated outage.
-	maxWeeklyOddsRatio = 3
+	// These ratios limit how much worse a bot can be at the same time of each week. As in reports, anything worse is a repeated outage.
+	// A weekend can have other users and fewer human agents.
+	maxWeeklyOddsRatio, maxWeekendOddsRatio = 3, 10
 )
 
 // Pattern is a rise in failures that recurs at the same local time, such as a service desk that closes every evening.
@@ -132,16 +133,33 @@ func (s *sample) compareHours(c candidate, from, to, history, cycle int, keep fu
 		h.explained = max(min(h.explained, partlyUsual), explainedPart(now.matching, same.matching, other.matching))
 		h.excess = excessScore(minOddsRatio, now.matching, same.matching, now.matching, same.matching)
 	}
-	isSevere := now.all.odds() > maxWeeklyOddsRatio*other.all.odds()
-	isSevereForCandidate := gotWorse && now.matching.odds() > maxWeeklyOddsRatio*other.matching.odds()
-	if cycle == week && s.alwaysOpen && (isSevere || isSevereForCandidate) {
-		h.explained = 0
+	if cycle == week && s.alwaysOpen {
+		limit := s.weeklyLimit(from, to)
+		if now.all.odds() > limit*other.all.odds() || gotWorse && now.matching.odds() > limit*other.matching.odds() {
+			h.explained = 0
+		}
 	}
 	if c.factors != nil { // The candidate is the best of many attributes.
 		h.excess -= math.Log(float64(len(s.values)))
 	}
 	return h
 }
+
+// weeklyLimit returns the highest odds ratio that a weekly pattern in s.cases[from:to] can have.
+func (s *sample) weeklyLimit(from, to int) float64 {
+	onWeekend := 0
+	for i := from; i < to; i++ {
+		if isWeekend(s.timeOf(i)) {
+			onWeekend++
+		}
+	}
+	if 2*onWeekend > to-from {
+		return maxWeekendOddsRatio
+	}
+	return maxWeeklyOddsRatio
+}
+
+func isWeekend(t time.Time) bool { return t.Weekday() == time.Saturday || t.Weekday() == time.Sunday }
 
 // explainedPart returns how much of the rise in the failure rate from other to now is also present in same. It returns 0 unless same
 // clearly differs from other.

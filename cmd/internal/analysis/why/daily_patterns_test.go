@@ -157,6 +157,30 @@ func TestPatternsStayVisible(t *testing.T) {
 	}
 }
 
+func TestWeekendsMayDifferMoreThanOtherDays(t *testing.T) {
+	monday := time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)
+	for name, c := range map[string]struct {
+		first, last time.Weekday
+		rate        float64
+		isCause     bool
+	}{
+		"a worse weekend":            {time.Saturday, time.Sunday, 0.35, false},
+		"two worse weekdays":         {time.Wednesday, time.Thursday, 0.35, true},
+		"a total outage each Sunday": {time.Sunday, time.Sunday, 1, true},
+	} {
+		t.Run(name, func(t *testing.T) {
+			end := monday.AddDate(0, 0, 15+(int(c.last)+6)%7)
+			s := dailyTraffic(rand.New(rand.NewPCG(1, 1)), monday, end, 40, func(m moment) float64 {
+				return rateIf(m.Weekday() == c.first || m.Weekday() == c.last, c.rate, 0.1)
+			})
+			s.alwaysOpen = true
+			a := s.answer(time.Time{}, end)
+			assert.Equal(t, c.isCause, a.Causes != nil)
+			assert.Equal(t, c.isCause, a.Patterns == nil)
+		})
+	}
+}
+
 // If only the last hours and the same hours of three earlier days were read, the onset must be in the last hours.
 func TestOnsetIsFoundDespiteGaps(t *testing.T) {
 	start := time.Date(2026, 11, 2, 0, 0, 0, 0, time.UTC)

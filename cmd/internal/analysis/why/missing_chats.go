@@ -49,12 +49,14 @@ func isMissing(s Share) bool {
 func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	s := newSample(c.judgedCases(until.UnixNano()), c.Values)
 	// count returns the number of chats with each attribute. The element for the ID 0 counts all chats.
-	count := func(span timetext.TimeRange) []float64 {
+	count := func(spans ...timetext.TimeRange) []float64 {
 		counts := make([]float64, len(c.Values))
-		for _, in := range s.cases[s.index(span.From.UnixNano()):s.index(span.To.UnixNano())] {
-			counts[0]++
-			for _, id := range in.factors {
-				counts[id]++
+		for _, span := range spans {
+			for _, in := range s.during(span) {
+				counts[0]++
+				for _, id := range in.factors {
+					counts[id]++
+				}
 			}
 		}
 		return counts
@@ -63,9 +65,14 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 	var days [][]float64
 	for _, n := range lookback.BaselineDays(span) {
 		same := lookback.DaysEarlier(span, n)
-		if counts := count(same); c.covers(same) && counts[0] > 0 { // a day without any chats may be a gap in the data
-			days = append(days, counts)
+		if !c.covers(same) || len(s.during(same)) == 0 { // a day without any chats may be a gap in the data
+			continue
 		}
+		parts := splitIntoDays(same)
+		for i, part := range parts {
+			parts[i] = c.replaceOutage(s, part, span)
+		}
+		days = append(days, count(parts...))
 	}
 	a := Answer{Question: c.question, Since: from, Until: until, Rejections: c.rejections.rise(c.set, until)}
 	if days == nil {
@@ -92,6 +99,64 @@ func (c *Cases) compareTraffic(from, until time.Time) Answer {
 		a.Causes = []Cause{cause}
 	}
 	return a
+}
+
+func (s *sample) during(span timetext.TimeRange) []judgedCase {
+	return s.cases[s.index(span.From.UnixNano()):s.index(span.To.UnixNano())]
+}
+
+func middle(span timetext.TimeRange) time.Time { return span.From.Add(span.Length() / 2) }
+
+func splitIntoDays(span timetext.TimeRange) (parts []timetext.TimeRange) {
+	for next := span.From.AddDate(0, 0, 1); next.Before(span.To); next = next.AddDate(0, 0, 1) {
+		parts = append(parts, timetext.TimeRange{From: span.From, To: next})
+		span.From = next
+	}
+	return append(parts, span)
+}
+
+// replaceOutage returns a part of the baseline, which is at most a day long, or the same hours of a similar day if the part had an outage.
+// An outage has less than half the chats of both a typical day and the same day of another week, so a quiet weekend is not an outage.
+func (c *Cases) replaceOutage(s *sample, part, examined timetext.TimeRange) timetext.TimeRange {
+	const maxDistance = 4 * week
+	size := func(span timetext.TimeRange) int { return len(s.during(span)) }
+	bySize := func(a, b timetext.TimeRange) int { return size(a) - size(b) }
+	days := []timetext.TimeRange{part}
+	busiest := part // of the same weekday
+	for n := -maxDistance; n <= maxDistance; n++ {
+		other := lookback.DaysEarlier(part, n)
+		if n == 0 || other.To.After(examined.To) || !c.covers(other) {
+			continue
+		}
+		if n%week == 0 && size(other) > size(busiest) {
+			busiest = other
+		}
+		if !other.To.After(examined.From) {
+			days = append(days, other)
+		}
+	}
+	slices.SortStableFunc(days, bySize)
+	typical := days[2*len(days)/3] // ordinary even if an outage lasted for half of the time
+	reference := slices.MinFunc([]timetext.TimeRange{typical, busiest}, bySize)
+	isOutage := func(span timetext.TimeRange) bool {
+		lost := Share{Bad: size(reference) - size(span), All: size(reference)}
+		return isMissing(lost) && lost.Bad > size(span)
+	}
+	if !isOutage(part) {
+		return part
+	}
+	similar := slices.DeleteFunc(days, func(other timetext.TimeRange) bool {
+		return isOutage(other) || isWeekend(middle(other)) != isWeekend(middle(part))
+	})
+	// Later days may already be part of the loss that is being examined.
+	older := slices.DeleteFunc(slices.Clone(similar), func(other timetext.TimeRange) bool { return other.From.After(part.From) })
+	switch {
+	case len(older) > 0:
+		return older[len(older)/2]
+	case len(similar) > 0:
+		return similar[len(similar)/2]
+	}
+	return reference
 }
 
 // covers reports whether the events of a span have been read. The span may start an hour before the first chat, because a
