@@ -178,8 +178,7 @@ func TestWhySaysWhenAnIncidentEnded(t *testing.T) {
 	require.Equal(t, []string{
 		"From 2025-12-05 04:10 UTC to 2025-12-05 13:50 UTC, 51% of 59 bot messages were fallbacks, compared with 0% before.",
 		"The problem has ended. Afterward, 0% of 240 bot messages were fallbacks.",
-		"The comparison leaves out 1 earlier period with a much higher rate than usual, " +
-			"most recently from 2025-12-01 16:40 UTC to 2025-12-02 09:10 UTC.",
+		"The comparison leaves out the period from 2025-12-01 16:40 UTC to 2025-12-02 09:10 UTC, which had a much higher rate than usual.",
 	}, strings.Split(script.why(t, "Fallback rate"), "\n")[:3])
 	doc := script.whyJSON(t, "Fallback rate")
 	require.JSONEq(t, `"2025-12-05T13:50:01Z"`, string(doc["ended"]))

@@ -96,11 +96,22 @@ func (r *whyResult) writeRates(out io.Writer) {
 		fmt.Fprintf(out, "From %s, %s%s\n", r.period(r.Since, r.Ended), rate(r.Now), comparedWith(r.Before))
 		fmt.Fprintf(out, "The problem has ended. Afterward, %s.\n", rate(r.After))
 	}
-	if n := len(r.Outages); n > 0 {
-		last := r.Outages[n-1]
-		fmt.Fprintf(out, "The comparison leaves out %s with a much higher rate than usual, most recently from %s.\n",
-			cli.Plural(n, "earlier period"), r.period(last.From, last.To))
+	r.writeOutages(out)
+}
+
+func (r *whyResult) writeOutages(out io.Writer) {
+	periods := r.OutagePeriods()
+	if periods == nil {
+		return
 	}
+	last := periods[len(periods)-1]
+	when := r.period(last.From, last.To)
+	if len(periods) == 1 {
+		fmt.Fprintf(out, "The comparison leaves out the period from %s, which had a much higher rate than usual.\n", when)
+		return
+	}
+	fmt.Fprintf(out, "The comparison leaves out %d earlier periods with a much higher rate than usual. The last was from %s.\n",
+		len(periods), when)
 }
 
 // writeWeighting says so if the low weight of very active users changes the rate noticeably.

@@ -19,6 +19,7 @@ const (
 	minOutageScore     = 12 // evidence (see differenceScore) that a period is worse than the other time
 	minRecoveryScore   = 3  // evidence that ordinary time has followed an outage
 	minSeparationScore = 8  // evidence that ordinary time lies between an outage and the next problem
+	maxPauseRatio      = 2  // of the cases in a pause of an outage to the cases in the outage before it
 	maxOutageRounds    = 4  // each round finds the outages of one attribute, or of all traffic
 )
 
@@ -27,6 +28,22 @@ type Outage struct {
 	Values Attributes // as in Cause
 	timetext.TimeRange
 	Share
+}
+
+// OutagePeriods returns the times of the Outages, oldest first. It joins outages that overlap or have only a short break between them,
+// because a few successes in a row can split a long outage.
+func (a *Answer) OutagePeriods() (periods []timetext.TimeRange) {
+	const maxBreak = 6 * time.Hour
+	for _, o := range slices.SortedFunc(slices.Values(a.Outages), func(a, b Outage) int { return a.From.Compare(b.From) }) {
+		last := len(periods) - 1
+		switch {
+		case last < 0 || o.From.Sub(periods[last].To) > min(maxBreak, (periods[last].Length()+o.Length())/2):
+			periods = append(periods, o.TimeRange)
+		case o.To.After(periods[last].To):
+			periods[last].To = o.To
+		}
+	}
+	return periods
 }
 
 // outage is a period in which the cases that match a candidate failed far more often than in ordinary time.
@@ -191,10 +208,12 @@ func (s *sample) cycleOf(o *outage) int {
 	daily := compare(day)
 	// The outage is the worst of many periods, so it needs strong evidence that it is more than a bad night.
 	isLikeOtherDays := daily.usual.All >= daily.now.All && daily.excess < minOutageScore
-	switch {
-	case daily.isUsual(), isLikeOtherDays:
+	if daily.isUsual() || isLikeOtherDays {
 		return day
-	case compare(week).isUsual():
+	}
+	weekly := compare(week)
+	isLikeOtherWeeks := weekly.explained >= partlyUsual && weekly.excess < minUnusualScore
+	if weekly.isUsual() || isLikeOtherWeeks {
 		return week
 	}
 	return 0
@@ -242,20 +261,25 @@ type suspicion struct {
 // latestProblem returns the problem that follows the outages, or else the last outage. It returns a zero suspicion if no outage is
 // over, because nothing then misleads a plain search.
 func (s *sample) latestProblem() (latest suspicion) {
-	outages := slices.DeleteFunc(s.findOutages(), func(o outage) bool { return !o.isOver || o.cycle != 0 })
+	outages := s.findOutages()
+	weekly := slices.DeleteFunc(slices.Clone(outages), func(o outage) bool { return o.cycle != week })
+	outages = slices.DeleteFunc(outages, func(o outage) bool { return !o.isOver || o.cycle != 0 })
 	if len(outages) == 0 {
 		return latest
 	}
 	ordinary := s.withoutOutages(outages)
-	if f := ordinary.search(time.Time{}); f.causes != nil {
-		latest = suspicion{time.Unix(0, f.onset), f.causes}
+	f := ordinary.search(time.Time{})
+	onset := time.Unix(0, f.onset)
+	// The first of several bad weekends can look like the start of a lasting problem.
+	if f.causes != nil && (len(weekly) == 0 || ordinary.withoutOutages(weekly).search(onset).causes != nil) {
+		latest = suspicion{onset, f.causes}
 	}
 	for i, o := range slices.Backward(outages) {
 		if latest.causes != nil && !s.continues(&o, latest.onset.UnixNano(), ordinary) {
 			continue
 		}
-		// The detector is tuned to mild outages, so it can be early.
-		past := s.upTo(s.index(o.to + 1)).withoutOutages(outages[:i])
+		// The detector is tuned to mild outages, so it can be early. An earlier bad weekend must not be taken for the start.
+		past := s.upTo(s.index(o.to + 1)).withoutOutages(slices.Concat(outages[:i], weekly))
 		if at := past.candidateOnset(o.candidate, past.index(o.from)); at < len(past.cases) {
 			latest = suspicion{past.timeOf(at), []candidate{o.candidate}}
 		}
@@ -264,14 +288,19 @@ func (s *sample) latestProblem() (latest suspicion) {
 }
 
 // continues reports whether a problem that seems to begin within a day after an outage is a part of that outage. It is if the same cases
-// fail about as often again, as they do if a fault pauses at night, or if they never recovered, as after a partial fix.
+// soon fail about as often again, as they do if a fault pauses at night, or if they never recovered, as after a partial fix.
 func (s *sample) continues(o *outage, onset int64, ordinary *sample) bool {
 	if onset <= o.to || onset-o.to > int64(24*time.Hour) {
 		return false
 	}
 	_, between := s.count(s.index(o.to+1), s.index(onset), o.matches)
 	_, again := s.count(s.index(onset), s.index(onset+o.to-o.from+1), o.matches)
-	if 2*again.rate() > o.failures.rate() {
+	// The outage may have been found in several parts, so count all cases of its last day that are not ordinary.
+	dayBefore := o.to - int64(24*time.Hour)
+	_, lastDay := s.count(s.index(dayBefore), s.index(o.to+1), o.matches)
+	_, calm := ordinary.count(ordinary.index(dayBefore), ordinary.index(o.to+1), o.matches)
+	isPause := between.all <= maxPauseRatio*lastDay.minus(calm).all
+	if isPause && 2*again.rate() > o.failures.rate() {
 		return true
 	}
 	_, before := ordinary.count(0, ordinary.index(o.from), o.matches)

@@ -80,6 +80,7 @@ func TestIncidentsAreComparedWithOrdinaryTime(t *testing.T) {
 	factor, _ := strconv.Atoi(cmp.Or(os.Getenv("WHY_RUNS"), "1"))
 	runs := 20 * factor
 	const never, hours = 99, 1.0 / 24
+	saturday := float64(time.Saturday - scenario.Start.Weekday())
 	outage := phase{9, 10, 1, 0}
 	sixHours := phase{16.375, 16.625, 1, 0}
 	fivefold := phase{14, never, 0.1, 0}
@@ -133,6 +134,14 @@ func TestIncidentsAreComparedWithOrdinaryTime(t *testing.T) {
 		"a fault pauses for the first night":    {phases: []phase{{16.33, 16.95, 0.5, 0}}, until: 17.25, since: 16.33, tolerance: 3 * hours},
 		"a fault pauses every night": {
 			phases: repeated(phase{14.375, 14.8, 0.5, 0}, 1, 3), until: 17.33, since: 14.375, tolerance: 3 * hours,
+		},
+		"every weekend is worse": {phases: repeated(phase{saturday, saturday + 2, 0.1, 0}, 7, 3), until: saturday + 16},
+		"a fault between bad weekends": {
+			phases: append(repeated(phase{saturday, saturday + 2, 0.13, 0}, 7, 3), phase{saturday + 10, saturday + 11, 0.15, 0}),
+			until:  saturday + 13.9, since: saturday + 10, ended: saturday + 11, tolerance: 0.4,
+		},
+		"a fault returns after a busy day": {
+			phases: []phase{{16.2, 16.37, 0.9, 0}, {16.8, never, 0.9, 0}}, until: 16.83, since: 16.8, tolerance: hours,
 		},
 		"another tool fails after the known start": {
 			phases: []phase{{14, 15, 1, crm}, {20.4, never, 0.3, orders}}, from: 14, until: 21, since: 14, cause: "tool crm",
