@@ -52,7 +52,7 @@ func (t *timeline) worstIncident(s *kpiSeries) (worst incident) {
 	return worst
 }
 
-// baseline returns what an incident with the given first step is compared with: the usual value, or else the earlier steps.
+// baseline returns the usual value for an incident with the given first step, or else the sum of the earlier steps.
 func (s *incidentSearch) baseline(first int) observation {
 	if s.usual.cases > 0 {
 		return s.usual

@@ -31,7 +31,7 @@ func (b *builder) previousPeriodRows() []Row {
 	return []Row{row}
 }
 
-// periodRow returns a row that names a time range. Like a warning, it has the first date of the period, and no bot or channel.
+// periodRow returns a row that specifies a time range. Like a warning, it has the first date of the period, and no bot or channel.
 func (b *builder) periodRow(module, name string, span timetext.TimeRange) Row {
 	return Row{
 		Module: module, KPI: name, Item: span.From.Format(time.RFC3339) + "/" + span.To.Format(time.RFC3339),

@@ -9,7 +9,7 @@ const (
 	minRecoveryTime = 30 * time.Minute
 	// minRecoveryShare is the number of cases that must follow an incident, relative to its last 24 hours. A quiet night has fewer.
 	minRecoveryShare = 0.25
-	// minTailScore is the evidence that an incident went on in a milder form.
+	// minTailScore is the evidence that an incident continued in a milder form.
 	minTailScore = 6
 	// pauseMargin is the factor by which the recovery must outweigh each pause within an incident.
 	pauseMargin = 1.5

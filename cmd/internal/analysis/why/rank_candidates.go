@@ -36,7 +36,7 @@ const (
 	onsetsTried     = 20  // number of independent start times that falsePositiveRate allows for
 	maxAttributes   = 3   // of one cause
 
-	// nearly is the share of the cases from which "nearly all" applies. A provider, model or tool is named beside a cause even if they
+	// nearly is the share of the cases from which "nearly all" applies. A provider, model or tool is listed with a cause even if they
 	// share only mostCases and mostFailures, because it is the more likely place of a fault.
 	nearly, mostCases, mostFailures = 0.98, 0.8, 0.9
 )
