@@ -168,3 +168,11 @@ func (b baseline) middle() baseline {
 }
 
 func (b baseline) middleDay() *measurement { return &b.middle().days[0] }
+
+// hasBadDay reports whether the worst day is worse than the median day by more than sampling explains.
+func (b baseline) hasBadDay() bool {
+	worst := &b.bestFirst()[len(b.days)-1]
+	middle := b.middleDay()
+	standardError := math.Sqrt(b.k.scale.variance(worst.n) + b.k.scale.variance(middle.n))
+	return math.Abs(b.z(worst)-b.z(middle)) > outlierLimit*standardError
+}

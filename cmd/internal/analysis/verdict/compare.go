@@ -275,9 +275,10 @@ func (c *comparer) test(b baseline, now *measurement, inflation, alpha float64) 
 	exceedsChance := func(l level) bool {
 		return bad*(now.value-l.value) > max(k.tolerance(l.value), margin(l, bad, normalQuantile(alpha), 0))
 	}
-	// One bad day can move the mean of a few days a lot, so a notable change from their median counts too.
+	// One bad day can move the mean of a few days a lot, so a notable change from their median counts too. If the days
+	// differ only by chance, however, the better of two days is a lucky day, and their mean is the right standard.
 	middle := b.middle().level(0)
-	exceedsMiddle := !k.twoSided && k.isNotablyWorse(middle.value, now.value) && exceedsChance(middle)
+	exceedsMiddle := !k.twoSided && b.hasBadDay() && k.isNotablyWorse(middle.value, now.value) && exceedsChance(middle)
 	isShort := !c.canary && len(b.days) < minBaselineDays
 	t.undecided = isShort && (exceedsChance(b.level(0)) || exceedsMiddle)
 	// An erratic baseline widens the margin without limit, so also compare with its median day alone.

@@ -1,12 +1,19 @@
 package verdict
 
 import (
+	"fmt"
 	"math"
 	"testing"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
 )
+
+// handovers returns the traffic for chats of which a percentage has a handover.
+func handovers(days string, chats, percent int, attributes string) string {
+	n := chats * percent / 100
+	return fmt.Sprintf("%s %d %s ask reply handover accept\n%[1]s %[4]d %[3]s ask reply\n", days, n, attributes, chats-n)
+}
 
 func TestBadDaysAreFoundUnlessTheyAreTheStandard(t *testing.T) {
 	for name, c := range map[string]struct {
@@ -87,6 +94,13 @@ func TestOutageHidesNoOtherHarm(t *testing.T) {
 		r := judgeTraffic(t, c.traffic)
 		assert.Equal(t, TooFewChats, r.Verdict, name)
 		assert.Contains(t, findings(r), c.want, name)
+	}
+}
+
+func TestBetterOfTwoDaysIsTheStandardOnlyIfTheyDifferBeyondChance(t *testing.T) {
+	for chats, want := range map[int]bool{600: false, 1200: true} {
+		r := judgeTraffic(t, handovers("1", chats, 24, "")+handovers("0,2", chats, 31, ""))
+		assert.Equal(t, want, doubtsAbout(r, "Containment rate is worse than chance") != "", chats)
 	}
 }
 
