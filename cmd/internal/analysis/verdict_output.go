@@ -247,8 +247,12 @@ func printWorse(w io.Writer, r *verdict.Result, bot string, next followUp) {
 
 // printDoubt prints the verdict for a release that is in doubt, and a command that looks for the cause of the first doubt.
 func printDoubt(w io.Writer, r *verdict.Result, bot string, next followUp) {
-	fmt.Fprintf(w, "Verdict: the release is in doubt. Investigate the doubts above, or try again after %s.\n",
-		cli.Plural(r.ChatsNeeded, "more chat"))
+	if r.MoreChatsMayHelp {
+		fmt.Fprintf(w, "Verdict: the release is in doubt. Investigate the doubts above, or try again after %s.\n",
+			cli.Plural(r.ChatsNeeded, "more chat"))
+	} else {
+		fmt.Fprintln(w, "Verdict: the release is in doubt. More chats are unlikely to change that, so investigate the doubts above.")
+	}
 	question := r.Question
 	if i := slices.IndexFunc(r.Bots, func(b verdict.BotResult) bool { return b.Question != "" }); i >= 0 {
 		question = r.Bots[i].Question

@@ -31,6 +31,7 @@ func TestVerdictPrintsEveryPartOfAResult(t *testing.T) {
 		Bots:       []verdict.BotResult{bot("enough", 30, 31), bot("few-old", 29, 40), bot("few-new", 40, 29), bot("doubted", 5, 4)},
 		Since:      december(3, 8, 0), SharedChats: 1, Unfinished: 6,
 	}
+	r.MoreChatsMayHelp = true
 	r.Bots[3].Doubts = r.Doubts
 	r.Bots[3].Question = "Fallback rate"
 	var out strings.Builder
@@ -47,7 +48,8 @@ func TestVerdictPrintsEveryPartOfAResult(t *testing.T) {
 	r.Question = "it's"
 	show("question that cannot be pasted")
 	r.Question = ""
-	show("no question")
+	r.MoreChatsMayHelp = false
+	show("no question, and more chats do not help")
 	r.Verdict = verdict.Worse
 	r.Rejections = []verdict.Rejection{{Reason: "malformed", Expected: 2, New: 48}}
 	show("rejected events")

@@ -79,6 +79,8 @@ func (b baseline) prefer(match func(*measurement) bool) baseline {
 
 func sameKindOfDay(a, b *period) bool { return math.Abs(a.weekend-b.weekend) < maxWeekendGap }
 
+func (p *period) hasBothKindsOfDay() bool { return p.weekend > 0 && p.weekend < 1 }
+
 // typical returns the days that show what the new period would have been like without the release.
 // It drops weekends or working days if they differ, the days before an earlier release or another
 // lasting change, and incidents.

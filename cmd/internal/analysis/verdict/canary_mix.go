@@ -38,11 +38,13 @@ func (h mixHistory) showsRouting(value string) bool {
 	return h.old != nil && isShift(old, h.oldTotals) && remainder < math.Abs(shareChange(old, h.oldTotals))/3
 }
 
-// showsLoss reports whether a value has lost chats that the old version did not get either.
-func (h mixHistory) showsLoss(value string) bool {
+// showsLoss reports whether a value has lost chats, by the given number of standard errors, that the old version did not get either.
+func (h mixHistory) showsLoss(value string, evidence float64) bool {
 	both := h.both[value]
-	change := shareChange(both, h.bothTotals)
-	return h.old != nil && change < 0 && isShift(both, h.bothTotals) && math.Abs(shareChange(h.old[value], h.oldTotals)) < -change/2
+	loss := -shareChange(both, h.bothTotals)
+	gain := shareChange(h.old[value], h.oldTotals)
+	// Routing would show only as a gain of the old version, and a quiet day of the group as an equal loss of both.
+	return h.old != nil && loss > evidence*shareError(both, h.bothTotals) && gain < loss && -gain < loss/2
 }
 
 // provesRouting reports whether the day before shows that routing causes every shift in a dimension.
@@ -63,12 +65,18 @@ func (c *comparer) checkLostUsers() {
 	if c.uneven == nil {
 		return
 	}
+	evidence := float64(minShiftEvidence)
+	if c.uneven.flattered { // losing the difficult chats is a second sign
+		evidence = mixZ
+	}
 	for _, d := range c.uneven.unproven {
 		history := c.mixHistory(d)
 		counts, totals := c.countMix(d)
 		delete(counts, "")
 		values := slices.Sorted(maps.Keys(counts))
-		i := slices.IndexFunc(values, func(value string) bool { return c.mayBeLost(d, counts[value], totals, history.showsLoss(value)) })
+		i := slices.IndexFunc(values, func(value string) bool {
+			return c.mayBeLost(d, counts[value], totals, history.showsLoss(value, evidence))
+		})
 		if i < 0 {
 			continue
 		}

@@ -106,8 +106,13 @@ func shareChange(n, totals [2]float64) float64 { return n[1]/totals[1] - n[0]/to
 
 // isShift reports whether the shares of a value on the two sides differ significantly.
 func isShift(n, totals [2]float64) bool {
+	return math.Abs(shareChange(n, totals)) > minShiftEvidence*shareError(n, totals)
+}
+
+// shareError returns the standard error of shareChange.
+func shareError(n, totals [2]float64) float64 {
 	pooled := (n[0] + n[1]) / (totals[0] + totals[1])
-	return math.Abs(shareChange(n, totals)) > minShiftEvidence*math.Sqrt(pooled*(1-pooled)*(1/totals[0]+1/totals[1]))
+	return math.Sqrt(pooled * (1 - pooled) * (1/totals[0] + 1/totals[1]))
 }
 
 func (p *period) lastStart() int64 { return p.samples[len(p.samples)-1].Start }

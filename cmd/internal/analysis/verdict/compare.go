@@ -116,6 +116,7 @@ func (c *comparer) compare(t Tolerances, budget float64) Comparison {
 		c.ChatsNeeded = 0
 	case c.ChatsNeeded > 0:
 		c.Verdict = TooFewChats
+		c.MoreChatsMayHelp = true
 	case len(c.Doubts) > 0 || c.NoCommonUsers:
 		c.Verdict = TooFewChats
 		c.ChatsNeeded = c.Comparison.New
@@ -142,7 +143,7 @@ func (c *comparer) compareKPI(k *kpi, alpha float64) test {
 	if t.readings != "" {
 		c.doubt(k.Name, "%s", t.readings)
 	} else if t.confounded {
-		c.doubt("", "%s is worse, but the different traffic may be the reason.", k.Name)
+		c.passingDoubt("", "%s is worse, but the different traffic may be the reason.", k.Name)
 	}
 	if t.declined {
 		c.doubt(k.Name, "%s is worse than on the day before for the users that only the new release serves.", k.Name)
@@ -182,9 +183,9 @@ func (c *comparer) record(k *kpi, t *test) {
 	case t.Assessment == WithinTolerance && isSevere && k.guard && !k.detectsStop && !k.neverFails:
 		c.doubt(k.Name, "%s got much worse, but not enough to fail the release.", k.Name)
 	case t.suspect:
-		c.doubt(k.Name, "%s looks much worse, but the change is within its margin of error.", k.Name)
+		c.passingDoubt(k.Name, "%s looks much worse, but the change is within its margin of error.", k.Name)
 	case t.undecided:
-		c.doubt(k.Name, "%s is worse than chance explains, and there are too few earlier days to tell whether that is a usual "+
+		c.passingDoubt(k.Name, "%s is worse than chance explains, and there are too few earlier days to tell whether that is a usual "+
 			"change from day to day.", k.Name)
 	case k.guard && t.Assessment != WithinTolerance:
 		if !k.detectsStop {
@@ -199,6 +200,12 @@ func (c *comparer) record(k *kpi, t *test) {
 func (c *Comparison) doubt(question, format string, args ...any) {
 	c.Doubts = append(c.Doubts, fmt.Sprintf(format, args...))
 	c.Question = cmp.Or(c.Question, question)
+}
+
+// passingDoubt adds a doubt that more chats may resolve.
+func (c *Comparison) passingDoubt(question, format string, args ...any) {
+	c.doubt(question, format, args...)
+	c.MoreChatsMayHelp = true
 }
 
 // testAdjusted tests a KPI against a baseline that is adjusted to the new period's mix of strata.

@@ -108,6 +108,7 @@ func TestUnansweredLatestUsersAreADoubtUnlessThatIsUsual(t *testing.T) {
 			new %s from=8`, c.answered, c.latest))
 		assert.Equal(t, c.want, doubtsAbout(r, "did not reply"), c)
 		assert.Equal(t, c.want != "", r.Question == "BotSilent", c)
+		assert.True(t, r.MoreChatsMayHelp || c.want == "", c)
 	}
 }
 

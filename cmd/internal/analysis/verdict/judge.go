@@ -108,6 +108,9 @@ func (c *Collector) judgeBots(r *Result, p *periods, t Tolerances) {
 		for _, doubt := range b.Doubts {
 			r.Doubts = append(r.Doubts, fmt.Sprintf("Bot %s: %s", name, doubt))
 		}
+		if len(b.Doubts) > 0 || share >= majorBotShare {
+			r.MoreChatsMayHelp = r.MoreChatsMayHelp || b.MoreChatsMayHelp
+		}
 		if b.Verdict == Worse {
 			r.Verdict = Worse
 		} else if b.Verdict == TooFewChats && share >= majorBotShare {

@@ -41,6 +41,6 @@ func (c *comparer) checkLatestReplies() {
 		}
 	}
 	if math.Pow(unanswered/all, float64(len(users))) < unansweredRunAlpha {
-		c.doubt("BotSilent", "The bot did not reply to any of the last %d users.", len(users))
+		c.passingDoubt("BotSilent", "The bot did not reply to any of the last %d users.", len(users))
 	}
 }

@@ -72,8 +72,10 @@ func (p *periods) measureBaseline(k *kpi) baseline {
 }
 
 // addBadHours adds the bad runs of each baseline period to found. A run that is bad in most periods, such as a night without
-// human agents, is left out of all periods, so that the remaining hours stay comparable.
+// human agents, is left out of all periods, so that the remaining hours stay comparable. It stays if it is the usual level of the
+// new period's kind of day.
 func (p *periods) addBadHours(k *kpi, found outages) {
+	now := k.timeline(new(k.measure(p.new, nil)))
 	var lines []*timeline
 	for _, day := range p.measureBaseline(k).days {
 		lines = append(lines, k.timeline(&day))
@@ -83,15 +85,17 @@ func (p *periods) addBadHours(k *kpi, found outages) {
 			return other == line || !sameKindOfDay(other.period, p.new)
 		})
 		if len(others) == 0 {
-			others = append(others, k.timeline(new(k.measure(p.new, nil))))
+			others = append(others, now)
 		}
 		for _, run := range line.badRuns() {
-			found.add(line.period, run)
-			if !line.recursIn(others, run) {
-				continue
-			}
-			for _, other := range p.all() {
-				found.add(other, run)
+			switch {
+			case !line.recursIn(others, run):
+				found.add(line.period, run)
+			case line.hasBothKindsOfDay() && !sameKindOfDay(line.period, p.new): // the run is the period's weekend or its working days
+			case !line.isStandard(run, now):
+				for _, other := range p.all() {
+					found.add(other, run)
+				}
 			}
 		}
 	}

@@ -3,10 +3,15 @@ package verdict
 import (
 	"fmt"
 	"math"
+	"strconv"
+	"strings"
 	"testing"
+	"time"
 
 	"github.com/stretchr/testify/assert"
 	"github.com/stretchr/testify/require"
+
+	"github.com/bot-exporter/bot-exporter/collectors"
 )
 
 // handovers returns the traffic for chats of which a percentage has a handover.
@@ -62,6 +67,7 @@ func TestFivefoldErrorRateAfterAnOutageGetsBothReadings(t *testing.T) {
 		0 450 ask llm reply
 		0 50 ask llm:timeout reply`)
 	assert.Equal(t, TooFewChats, r.Verdict)
+	assert.False(t, r.MoreChatsMayHelp)
 	assert.Equal(t, []string{"LLM error rate went from 2.0% to 10.0% if the unusually bad hours of the baseline are left out, and from " +
 		"21.6% to 10.0% otherwise. Either those hours were an outage and the release is worse, or the bot often varies that much."}, r.Doubts)
 }
@@ -114,4 +120,72 @@ func TestRealImprovementAfterAnOutageIsCalledBetter(t *testing.T) {
 	i := r.find(&responseTime, Better)
 	require.GreaterOrEqual(t, i, 0, "the response time is not better")
 	assert.InDelta(t, 4, r.KPIs[i].Old, 1e-9)
+}
+
+func TestOutageIsNotTheStandardForSingleMessages(t *testing.T) {
+	const usual = "0,1 600 to=6 ask tool reply\n1 300 from=6 ask tool:503 reply ask reply\n0 300 from=6 ask tool reply"
+	r := judgeTraffic(t, usual)
+	assert.Equal(t, MayStay, r.Verdict, findings(r))
+
+	r = judgeTraffic(t, usual+"\n1 400 to=6 ask reply ask reply\n0 400 ask reply")
+	assert.NotEmpty(t, doubtsAbout(r, "after one message"), "a rise in the ordinary hours")
+}
+
+func TestFewGoodHoursDoNotMakeTheOtherHoursAnOutage(t *testing.T) {
+	for name, c := range map[string]struct {
+		earlier, now int // percentages of handovers
+		approved     bool
+	}{
+		"the usual level":          {14, 12, true},
+		"a collapse":               {60, 60, false},
+		"an outage and a new harm": {30, 12, false},
+	} {
+		r := judgeTraffic(t, handovers("1", 1400, c.earlier, "to=7")+handovers("1", 400, 1, "from=7")+handovers("0", 1800, c.now, ""))
+		assert.Equal(t, c.approved, r.Verdict == MayStay, "%s: %s", name, findings(r))
+	}
+}
+
+func TestWeeklyRhythmIsNoOutage(t *testing.T) {
+	for name, c := range map[string]struct {
+		first, length    int // the new period starts this many days before a Thursday
+		working, weekend int // percentages of handovers
+		want             float64
+	}{
+		"four working days": {9, 4, 24, 2, 0.24},
+		"a weekend":         {5, 2, 10, 30, 0.3},
+	} {
+		var traffic strings.Builder
+		for day := c.first - c.length + 1; day <= 24; day++ {
+			percent := c.working
+			if isWeekend(releaseTime.AddDate(0, 0, -day)) {
+				percent = c.weekend
+			}
+			traffic.WriteString(handovers(strconv.Itoa(day), 1200/c.length, percent, "from=-8 to=15"))
+		}
+		since := releaseTime.AddDate(0, 0, -c.first).Add(-8 * time.Hour)
+		collector := collect(t, collectors.Defaults(), traffic.String())
+		p, err := collector.selectPeriods(since, since.AddDate(0, 0, c.length).Add(-time.Second))
+		require.NoError(t, err)
+		comparer := collector.comparer(p)
+		assert.Empty(t, comparer.findOutages(new(comparer.rate(handoverRate, 0)), nil).in(p.new), "%s: hours of the release are left out", name)
+		r := comparer.compare(exampleTolerances, 1)
+		assert.Equal(t, MayStay, r.Verdict, "%s: %s", name, r.Doubts)
+		assert.InDelta(t, c.want, r.KPIs[1].New, 0.005, name)
+	}
+}
+
+func TestGapInEarlierTrafficHidesNoLossOfChats(t *testing.T) {
+	const (
+		oneGap  = "1 400 to=3 ask reply\n1 10 from=3 to=7 ask reply\n1 270 from=7 ask reply\n"
+		twoGaps = "1 270 to=2 ask reply\n1 270 from=4 to=6 ask reply\n1 135 from=8 ask reply\n"
+		twoDays = "1,2 30 ask reply\n3 1200 ask reply\n"
+	)
+	for name, earlier := range map[string]string{"one gap": oneGap, "two gaps": twoGaps, "two of three days": twoDays} {
+		r := judgeTraffic(t, earlier+"0 540 ask reply")
+		assert.Equal(t, TooFewChats, r.Verdict, name)
+		assert.Contains(t, findings(r), "without its unusually quiet hours", name)
+
+		r = judgeTraffic(t, earlier+"0 1200 ask reply")
+		assert.Equal(t, MayStay, r.Verdict, "%s: %s", name, findings(r))
+	}
 }

@@ -199,11 +199,13 @@ func (c *Collector) shareOf(record *chats.Record, i int) float64 {
 	return turns(i) / (turns(0) + turns(1))
 }
 
+func isWeekend(t time.Time) bool { return t.Weekday() == time.Saturday || t.Weekday() == time.Sunday }
+
 func weekendShare(from, to time.Time) float64 {
 	const probes = 48
 	n := 0
 	for i := range time.Duration(probes) {
-		if d := from.Add(to.Sub(from) / probes * i).Weekday(); d == time.Saturday || d == time.Sunday {
+		if isWeekend(from.Add(to.Sub(from) / probes * i)) {
 			n++
 		}
 	}

@@ -60,13 +60,17 @@ func (c *comparer) testWorstReading(k *kpi, alpha float64) (test, bool) {
 // reviewOutages checks a test against the ordinary hours of the baseline, and returns the test that counts. The data does not say
 // whether the bad hours are an exception or the bot's usual variation, so they can neither fail nor clear a KPI.
 func (c *comparer) reviewOutages(k *kpi, t test, alpha float64) test {
-	if t.Assessment == Worse {
+	// An outage lowers this rate, because users then repeat themselves or ask for a human agent.
+	isSingleMessageRate := k.Name == chats.SingleMessageRate.Name
+	if t.Assessment == Worse && !isSingleMessageRate {
 		return t
 	}
 	ordinary, found := c.testOrdinary(k, alpha, c.testBothMixes)
-	onlyDoubts := k.doubt != "" || k.neverFails || k.Name == chats.SingleMessageRate.Name
+	onlyDoubts := k.doubt != "" || k.neverFails || isSingleMessageRate
 	switch {
-	case !found:
+	case !found, t.Assessment == Worse && ordinary.partial:
+	case t.Assessment == Worse:
+		return ordinary
 	case onlyDoubts && ordinary.Assessment == Worse, ordinary.readings != "":
 		return ordinary
 	case !onlyDoubts && (ordinary.Assessment == Worse || ordinary.undecided || ordinary.suspect):

@@ -64,6 +64,8 @@ type Comparison struct {
 	// Doubts describes signs of harm that do not prove the release worse. A comparison with doubts
 	// never has the verdict MayStay, and must not be approved for a lack of chats either.
 	Doubts []string `json:"doubts"`
+	// MoreChatsMayHelp is set if there are too few chats, or if more chats may resolve one of the doubts.
+	MoreChatsMayHelp bool `json:"-"`
 	// NoCommonUsers is set if two versions served different groups of users, so that only their totals could be compared.
 	NoCommonUsers bool `json:"-"`
 	// Passed lists the further checks that found nothing, and are therefore not in KPIs.

@@ -121,3 +121,15 @@ func (line *timeline) recursIn(others []*timeline, run slotSet) bool {
 	}
 	return 3*better < len(others)
 }
+
+// isStandard reports whether a bad run is the bot's usual level, so that the other hours were unusually good. As for whole days, the
+// run must have more than two thirds of the period and be no collapse, and the new period must not be far better.
+func (line *timeline) isStandard(run slotSet, now *timeline) bool {
+	inside := line.sum(run)
+	if 3*inside.denominator <= 2*line.total || now.total == 0 {
+		return false
+	}
+	level := line.part(inside)
+	rest := line.part(line.sum(allSlots &^ run))
+	return !line.k.isCollapse(level, rest) && !line.k.isFarWorse(level, now.measurement)
+}

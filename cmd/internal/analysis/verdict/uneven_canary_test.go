@@ -105,6 +105,11 @@ func TestCanaryThatMayHaveLostAGroupIsADoubt(t *testing.T) {
 		"a difficult channel": {
 			userGroups{web: rest, app: {{300, 40}, {}}}.traffic(), `channel "app" has 43% of the chats of the old release, but 0%`,
 		},
+		"most of a difficult channel, on its own": {
+			userGroups{web: {{640, 4}, {290, 4}}, app: {{1360, 30}, {140, 30}}}.traffic() +
+				userGroups{web: {{700, 4}}, app: {{1350, 30}}}.dayBefore(false),
+			`channel "app" has 68% of the chats of the old release, but 33%`,
+		},
 		"a small canary":              {userGroups{desktop: {{900, 4}, {50, 4}}, mobile: {{900, 4}, {50, 4}}}.traffic(), ""},
 		"most of a difficult channel": {userGroups{web: rest, app: {{600, 40}, {200, 40}}}.traffic(), ""},
 	} {

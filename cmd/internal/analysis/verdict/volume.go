@@ -68,13 +68,16 @@ func (c *comparer) compareVolume(alpha float64) {
 		t.Assessment = Changed
 	}
 	if t.Assessment == Worse && c.test(all.typical(c.new, c.previousRelease), &now, 0, alpha).Assessment != Worse {
-		c.doubt(k.Name, "There are far fewer chats than on the earlier days that had any.")
+		c.passingDoubt(k.Name, "There are far fewer chats than on the earlier days that had any.")
 		return
+	}
+	if t.Assessment != Worse && !t.suspect && !t.undecided {
+		c.reviewTrafficGaps(active, &now, &t, alpha)
 	}
 	c.record(k, &t)
 	usual := silence.typical(c.new, c.previousRelease).middleDay().value
 	if t.Assessment != Worse && usual > maxSilentChats {
-		c.doubt(k.Name, "No chat has started since %s, although these hours usually have %.0f chats.",
+		c.passingDoubt(k.Name, "No chat has started since %s, although these hours usually have %.0f chats.",
 			lastChat.UTC().Format(time.RFC3339), usual)
 	}
 }
