@@ -89,6 +89,7 @@ func (p *periods) addBadHours(k *kpi, found outages) {
 		}
 		for _, run := range line.badRuns() {
 			switch {
+			case line.isWeeklyRhythm(run, now):
 			case !line.recursIn(others, run):
 				found.add(line.period, run)
 			case line.hasBothKindsOfDay() && !sameKindOfDay(line.period, p.new): // the run is the period's weekend or its working days

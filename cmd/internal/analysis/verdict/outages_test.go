@@ -145,6 +145,15 @@ func TestFewGoodHoursDoNotMakeTheOtherHoursAnOutage(t *testing.T) {
 	}
 }
 
+func TestLongRunOfFailedCallsIsNotTheStandard(t *testing.T) {
+	r := judgeTraffic(t, `0,1 1260 to=7 ask tool reply
+		0,1 140 to=7 ask tool:503 reply
+		1 500 from=7.1 ask tool reply
+		0 450 from=7.1 ask tool reply
+		0 50 from=7.1 ask tool:503 reply`)
+	assert.Contains(t, doubtsAbout(r, "Tool error rate"), "unusually bad hours")
+}
+
 func TestWeeklyRhythmIsNoOutage(t *testing.T) {
 	for name, c := range map[string]struct {
 		first, length    int // the new period starts this many days before a Thursday
@@ -152,6 +161,7 @@ func TestWeeklyRhythmIsNoOutage(t *testing.T) {
 		want             float64
 	}{
 		"four working days": {9, 4, 24, 2, 0.24},
+		"Friday to Sunday":  {6, 3, 21, 3, 0.09},
 		"a weekend":         {5, 2, 10, 30, 0.3},
 	} {
 		var traffic strings.Builder

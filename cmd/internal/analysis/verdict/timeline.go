@@ -1,5 +1,7 @@
 package verdict
 
+import "time"
+
 const (
 	slotsPerPeriod = 48
 	allSlots       = slotSet(1<<slotsPerPeriod - 1)
@@ -20,6 +22,16 @@ func (s slotSet) has(slot int) bool { return s&(1<<slot) != 0 }
 func (p *period) slotOf(s *sample) int {
 	length := p.To.Sub(p.From).Nanoseconds()/slotsPerPeriod + 1
 	return int((s.Start - p.From.UnixNano()) / length)
+}
+
+func (p *period) weekendSlots() (slots slotSet) {
+	length := p.To.Sub(p.From) / slotsPerPeriod
+	for slot := range slotsPerPeriod {
+		if isWeekend(p.From.Add(length*time.Duration(slot) + length/2)) {
+			slots |= 1 << slot
+		}
+	}
+	return slots
 }
 
 // timeline holds the course of a KPI within one period.
@@ -122,14 +134,39 @@ func (line *timeline) recursIn(others []*timeline, run slotSet) bool {
 	return 3*better < len(others)
 }
 
-// isStandard reports whether a bad run is the bot's usual level, so that the other hours were unusually good. As for whole days, the
-// run must have more than two thirds of the period and be no collapse, and the new period must not be far better.
+// isStandard reports whether a bad run is the bot's usual level, so that the other hours were unusually good. As for whole days, it
+// must have more than two thirds of the period.
 func (line *timeline) isStandard(run slotSet, now *timeline) bool {
-	inside := line.sum(run)
-	if 3*inside.denominator <= 2*line.total || now.total == 0 {
+	return 3*line.sum(run).denominator > 2*line.total && now.total > 0 && line.isContinued(run, now.measurement)
+}
+
+// isWeeklyRhythm reports whether a bad run is the period's weekend or its working days, and the new period has the same level on that
+// kind of day. If the periods start on different days of the week, those days lie in other slots.
+func (line *timeline) isWeeklyRhythm(run slotSet, now *timeline) bool {
+	own := line.weekendSlots()
+	theirs := now.weekendSlots()
+	if own == theirs {
 		return false
 	}
-	level := line.part(inside)
+	inside := line.sum(run)
+	if 2*line.sum(run&own).denominator < inside.denominator {
+		own ^= allSlots
+		theirs ^= allSlots
+	}
+	sameKind := now.sum(theirs)
+	if own == allSlots || 3*line.sum(run^own).denominator > inside.denominator || sameKind.denominator == 0 {
+		return false
+	}
+	return line.isContinued(run, now.part(sameKind))
+}
+
+// isContinued reports whether a bad run is no collapse, and the new value is not far better. Failed calls do not depend on the
+// users or the staff, so their bad runs are always outages.
+func (line *timeline) isContinued(run slotSet, now *measurement) bool {
+	if line.k.Name == llmErrors.Name || line.k.Name == toolErrors.Name {
+		return false
+	}
+	level := line.part(line.sum(run))
 	rest := line.part(line.sum(allSlots &^ run))
-	return !line.k.isCollapse(level, rest) && !line.k.isFarWorse(level, now.measurement)
+	return !line.k.isCollapse(level, rest) && !line.k.isFarWorse(level, now)
 }

@@ -3,7 +3,6 @@ package verdict
 import (
 	"fmt"
 	"math"
-	"time"
 )
 
 // gapFactor is how many times more chats the new period must have than an earlier period before those hours count as a gap.
@@ -43,8 +42,9 @@ func fillGaps(day, now *measurement) (float64, bool) {
 			traffic[p.slotOf(s)][side] += oneIf(engaged(s))
 		}
 	}
+	unlike := day.weekendSlots() ^ now.weekendSlots()
 	for slot := range traffic {
-		if day.isWeekendSlot(slot) != now.isWeekendSlot(slot) {
+		if unlike.has(slot) {
 			traffic[slot] = [2]float64{}
 		}
 	}
@@ -60,11 +60,6 @@ func fillGaps(day, now *measurement) (float64, bool) {
 		return 0, false
 	}
 	return max(day.value, old*now.value/remaining), true
-}
-
-func (p *period) isWeekendSlot(slot int) bool {
-	length := p.To.Sub(p.From) / slotsPerPeriod
-	return isWeekend(p.From.Add(length*time.Duration(slot) + length/2))
 }
 
 // slotCounts holds the numbers of chats in each slot of an earlier period and of the new period.
