@@ -1,63 +1,121 @@
 package collectors
 
 import (
+	"slices"
+
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/codec"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// BaselinesSection is the name of the checkpoint section that holds the profiles of the baselines. Releases up to 0.6.0
-// do not write it, and they ignore it when they read a checkpoint.
-const BaselinesSection = "baselines"
+// Names of checkpoint sections. A release that does not write one of them ignores it when it reads a checkpoint.
+const (
+	// BaselinesSection holds the profiles that have counters. Releases up to 0.6.0 do not write it.
+	BaselinesSection = "baselines"
+	// DetectorsSection holds the other profiles, and the detectors of all subjects. Releases up to 0.7.0 do not write it.
+	DetectorsSection = "detectors"
+)
 
-// section takes a snapshot of the profiles, which are copy-on-write.
-func (p *profiles) section() codec.Section {
-	snapshot := make([]subject, len(p.subjects))
-	for i, s := range p.subjects {
-		s.frozen = true
-		snapshot[i] = *s
-	}
-	return codec.Section{Name: BaselinesSection, Version: moduleVersion, Write: func(w *codec.Writer) {
-		w.Uint(uint64(len(snapshot)))
-		for _, s := range snapshot {
-			w.String(s.learner.Name)
-			w.String(s.learner.outcome)
-			w.Uint(uint64(s.pair))
-			w.String(s.item)
-			w.Int(s.start)
-			s.profile.Save(w)
-		}
-	}}
+// savedSubject is a subject as of a snapshot.
+type savedSubject struct {
+	subjectKey
+	learner *learner
+	start   int64
+	baseline.Snapshot
 }
 
-// load restores the output of section.
-func (p *profiles) load(r *codec.Reader) {
+// sections takes a snapshot of the subjects, whose profiles are copy-on-write.
+func (p *profiles) sections() []codec.Section {
+	if p.stopped {
+		return nil
+	}
+	var counted, others []savedSubject
+	for _, s := range p.subjects {
+		list := &counted
+		if s.learner.GaugesOnly {
+			list = &others
+		}
+		*list = append(*list, savedSubject{s.subjectKey, s.learner, s.start, s.Snapshot()})
+	}
+	baselines := codec.Section{Name: BaselinesSection, Version: moduleVersion, Write: func(w *codec.Writer) { saveProfiles(w, counted) }}
+	if p.undetected {
+		return []codec.Section{baselines}
+	}
+	return []codec.Section{baselines, {Name: DetectorsSection, Version: moduleVersion, Write: func(w *codec.Writer) {
+		saveProfiles(w, others)
+		all := slices.Concat(counted, others)
+		for i := range all {
+			all[i].SaveDetectors(w)
+		}
+	}}}
+}
+
+func saveProfiles(w *codec.Writer, subjects []savedSubject) {
+	w.Uint(uint64(len(subjects)))
+	for i := range subjects {
+		s := &subjects[i]
+		w.String(s.learner.Name)
+		w.String(s.learner.outcome)
+		w.Uint(uint64(s.pair))
+		w.String(s.item)
+		w.Int(s.start)
+		s.Profile.Save(w)
+	}
+}
+
+// restore reads the sections. If one is missing, the subjects wait for [Set.StartBaselines].
+func (p *profiles) restore(has func(section string) bool, read sectionReader) error {
+	p.stopped = !has(BaselinesSection)
+	p.undetected = !has(DetectorsSection)
+	if p.stopped {
+		return nil
+	}
+	p.monitor.Advance(p.sessions.Clock())
+	var loaded []*baseline.Subject
+	err := read(BaselinesSection, moduleVersion, func(r *codec.Reader) { loaded = p.loadProfiles(r) })
+	if err != nil || p.undetected {
+		return err
+	}
+	return read(DetectorsSection, moduleVersion, func(r *codec.Reader) {
+		for _, s := range append(loaded, p.loadProfiles(r)...) {
+			s.LoadDetectors(r)
+		}
+		p.series.addIncidents()
+	})
+}
+
+// loadProfiles reads the output of saveProfiles. The result includes the subjects that this release does not keep.
+func (p *profiles) loadProfiles(r *codec.Reader) (loaded []*baseline.Subject) {
 	for range r.Len(baseline.MinSavedBytes) {
 		kpi := r.String()
 		outcome := r.String()
 		key := subjectKey{metric.Pair(r.Uint()), r.String()}
 		start := r.Int()
-		l := p.learner(kpi, outcome)
-		if l == nil { // this release has no such baseline, so skip its profile
-			baseline.NewProfile(baseline.Rate).Load(r)
-			continue
-		}
-		if int(key.pair) >= p.pairs.Len() || l.find(key) != nil {
+		var s *baseline.Subject
+		switch l := p.learner(kpi, outcome); {
+		case l == nil:
+			s = new(baseline.Monitor).Add(&baseline.Spec{Scale: baseline.Rate}, "", "")
+		case int(key.pair) >= p.pairs.Len() || l.find(key) != nil:
 			r.Fail()
-			return
+			return nil
+		default:
+			s = p.create(l, key, start).Subject
 		}
-		profile := baseline.NewProfile(l.Scale)
-		profile.Load(r)
-		p.add(&subject{subjectKey: key, learner: l, start: start, profile: profile})
+		s.LoadProfile(r)
+		loaded = append(loaded, s)
 	}
+	return loaded
 }
 
-// adopt takes over the profiles from before a settings change.
+// adopt takes over the subjects from before a settings change.
 func (p *profiles) adopt(old *profiles) {
 	p.stopped = old.stopped
 	p.withheld = old.withheld
+	p.undetected = old.undetected
+	p.monitor = old.monitor
 	for _, s := range old.subjects {
 		s.learner = p.learner(s.learner.Name, s.learner.outcome)
 		p.add(s)
 	}
+	p.series.incidents = old.series.incidents
 }

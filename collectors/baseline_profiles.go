@@ -9,13 +9,14 @@ import (
 	"github.com/bot-exporter/bot-exporter/collectors/session"
 )
 
-// The profiles of items, which are tools and segments, have their own bound so that they cannot displace a bot's profiles.
+// The profiles of items, such as tools and segments, have their own bound so that they cannot displace a bot's profiles.
 const (
 	maxBotProfiles  = 8000 // enough for all bots and channels that fit into the default Config.MaxSeries
 	maxItemProfiles = 8000
 
-	// MaxBaselineSeries bounds the series of the five [BaselineMetrics], to which Config.MaxSeries does not apply.
-	MaxBaselineSeries = 5 * (maxBotProfiles + maxItemProfiles)
+	// MaxBaselineSeries bounds the series of the [BaselineMetrics], to which Config.MaxSeries does not apply. A subject has
+	// at most 9 of them, and 5 more for each test that has found an incident.
+	MaxBaselineSeries = 14 * (maxBotProfiles + maxItemProfiles)
 )
 
 // profiles holds the profiles of all baselines, and passes observations to them.
@@ -27,11 +28,15 @@ type profiles struct {
 	byKind   [][]*learner // the learners that observe each event kind
 	ofChats  []*learner   // the learners that observe closed chats
 
-	subjects []*subject // in the order of the series
-	items    int        // number of subjects that have an item
-	removals uint64     // see Set.Removals
-	stopped  bool       // see Set.StopBaselines
-	withheld bool       // see Set.StartBaselines
+	monitor  *baseline.Monitor
+	subjects []*subject
+	series   seriesLists
+	items    int    // number of subjects that have an item
+	removals uint64 // see Set.Removals
+
+	stopped    bool // see Set.StopBaselines
+	withheld   bool // see Set.StartBaselines
+	undetected bool // the checkpoint had no detectors, so the gauges and their own profiles wait for Set.StartBaselines
 }
 
 // learner indexes the subjects of one measure.
@@ -46,7 +51,7 @@ type learner struct {
 
 type subjectKey struct {
 	pair metric.Pair
-	item string // the tool or segment, if any
+	item string // the tool, segment or evaluator, if any
 }
 
 // subject is a profile with the labels of its series.
@@ -54,12 +59,12 @@ type subject struct {
 	subjectKey
 	learner *learner
 	start   int64 // stream time at which the series were created
-	profile *baseline.Profile
-	frozen  bool // a snapshot refers to the profile, so it must be copied before it changes
+	*baseline.Subject
+	hasIncidentSeries [baseline.MaxTests]bool
 }
 
 func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State) *profiles {
-	p := &profiles{pairs: pairs, sessions: sessions, byKind: make([][]*learner, len(event.Kinds())+1)}
+	p := &profiles{pairs: pairs, sessions: sessions, monitor: new(baseline.Monitor), byKind: make([][]*learner, len(event.Kinds())+1)}
 	for _, m := range modules {
 		for _, b := range m.Baselines {
 			for i := range b.Measures {
@@ -71,7 +76,10 @@ func newProfiles(modules []*Module, pairs *metric.Pairs, sessions *session.State
 }
 
 func (p *profiles) addLearner(b *Baseline, m *Measure, limit *metric.LabelLimit) {
-	l := &learner{Baseline: b, outcome: m.Outcome, count: *m.KPI.PerChat.Denominator, sum: *m.KPI.PerChat.Numerator}
+	l := &learner{Baseline: b, outcome: m.Outcome, count: *m.KPI.PerChat.Denominator}
+	if sum := m.KPI.PerChat.Numerator; sum != nil {
+		l.sum = *sum
+	}
 	p.learners = append(p.learners, l)
 	for _, kind := range l.kinds {
 		p.byKind[kind] = append(p.byKind[kind], l)
@@ -96,6 +104,13 @@ func (p *profiles) learner(kpi, outcome string) *learner {
 	return nil
 }
 
+// advance lets the detectors test the minutes that have ended.
+func (p *profiles) advance(now int64) {
+	if p.monitor.Advance(now) {
+		p.series.addIncidents()
+	}
+}
+
 // count observes a fact. The modules must have counted it, because they admit new tools and segments.
 func (p *profiles) count(f *session.Fact) {
 	if p.stopped {
@@ -118,17 +133,24 @@ func (p *profiles) observeChat(l *learner, chat *session.Chat, clock int64) {
 	}
 	if s := p.admit(l, chat.Pair, chat.Segment); s != nil {
 		sum := l.sum.OfEnd(chat)
-		s.edit().Observe(clock, uint32(count), uint32(sum))
+		s.Observe(clock, uint32(count), uint32(sum))
 	}
 }
 
 func (p *profiles) observeEvent(l *learner, f *session.Fact) {
 	count := l.count.OfEvent(f)
-	sum := l.sum.OfEvent(f)
-	if count == 0 && sum == 0 {
+	var sum int64
+	if l.sum.OfEvent != nil {
+		sum = l.sum.OfEvent(f)
+	}
+	if count == 0 && sum == 0 || l.GaugesOnly && p.undetected {
 		return
 	}
-	s := p.admit(l, f.Pair, f.Tool)
+	item := f.Tool
+	if l.count.Item != nil {
+		item = l.count.Item(f)
+	}
+	s := p.admit(l, f.Pair, item)
 	if s == nil {
 		return
 	}
@@ -138,7 +160,7 @@ func (p *profiles) observeEvent(l *learner, f *session.Fact) {
 	if l.capped && sum > 0 {
 		p.sessions.AddFailure(f, s.item)
 	}
-	s.edit().Observe(f.Clock, uint32(count), uint32(sum))
+	s.Observe(f.Clock, uint32(count), uint32(sum))
 }
 
 // admit returns the subject of an observation, and creates it if necessary. It returns nil if the subject gets
@@ -154,11 +176,16 @@ func (p *profiles) admit(l *learner, pair metric.Pair, item string) *subject {
 	if s := l.find(key); s != nil {
 		return s
 	}
-	mixesSegments := key.item == metric.Other && l.isPer(&Segment)
-	if mixesSegments || p.isFull(l) {
+	isChangingMix := key.item == metric.Other && !l.isPer(&Tool)
+	if isChangingMix || p.isFull(l) {
 		return nil
 	}
-	s := &subject{subjectKey: key, learner: l, start: p.sessions.Clock(), profile: baseline.NewProfile(l.Scale)}
+	return p.create(l, key, p.sessions.Clock())
+}
+
+func (p *profiles) create(l *learner, key subjectKey, start int64) *subject {
+	bot, channel := p.pairs.Labels(key.pair)
+	s := &subject{subjectKey: key, learner: l, start: start, Subject: p.monitor.Add(&l.Spec, bot, channel)}
 	p.add(s)
 	return s
 }
@@ -188,6 +215,7 @@ func (l *learner) find(key subjectKey) *subject {
 
 func (p *profiles) add(s *subject) {
 	p.subjects = append(p.subjects, s)
+	p.series.add(s)
 	l := s.learner
 	if l.limit != nil {
 		l.byItem[s.subjectKey] = s
@@ -209,15 +237,8 @@ func (p *profiles) remove(l *learner, key subjectKey) {
 	delete(l.byItem, key)
 	i := slices.Index(p.subjects, s)
 	p.subjects = slices.Delete(p.subjects, i, i+1)
+	p.series.remove(s)
+	p.monitor.Remove(s.Subject)
 	p.items--
-	p.removals += uint64(len(BaselineMetrics))
-}
-
-// edit returns the profile for writing.
-func (s *subject) edit() *baseline.Profile {
-	if s.frozen {
-		s.profile = s.profile.Clone()
-		s.frozen = false
-	}
-	return s.profile
+	p.removals += uint64(len(BaselineCounters))
 }

@@ -1,17 +1,19 @@
 package collectors
 
+import "github.com/bot-exporter/bot-exporter/collectors/baseline"
+
 // StopBaselines saves time and memory for a caller that does not read the [BaselineMetrics]. Stopped baselines observe
 // nothing, and have no series and no checkpoint section. It must be called before the first message.
 func (s *Set) StopBaselines() { s.profiles.stopped = true }
 
-// BaselinesStopped reports whether the baselines are stopped. They also are after [Set.Restore] if the checkpoint has
-// no baselines, so that the caller can seed them first.
-func (s *Set) BaselinesStopped() bool { return s.profiles.stopped }
+// BaselinesStopped reports whether the baselines are stopped. After [Set.Restore], so are those that the checkpoint
+// lacks, so that the caller can seed them first.
+func (s *Set) BaselinesStopped() bool { return s.profiles.stopped || s.profiles.undetected }
 
 // BaselineSubject identifies a profile by the values of its labels.
 type BaselineSubject struct {
 	Bot, Channel, KPI, Outcome string
-	Item                       string // the tool or segment, if any
+	Item                       string // the tool, segment or evaluator, if any
 }
 
 // BaselineSeed holds earlier observations of one subject.
@@ -24,31 +26,42 @@ type BaselineSeed struct {
 // SeedBaselines lets stopped baselines learn from earlier observations, which must be ordered by time. It skips
 // the bots, channels, tools and segments that the Set does not have.
 func (s *Set) SeedBaselines(seeds []BaselineSeed) {
-	if !s.profiles.stopped {
+	if !s.BaselinesStopped() {
 		return
 	}
 	for _, seed := range seeds {
 		l := s.profiles.learner(seed.KPI, seed.Outcome)
 		pair, ok := s.pairs.Find(seed.Bot, seed.Channel)
-		if l == nil || !ok {
+		if l == nil || !ok || !s.profiles.stopped && !l.GaugesOnly {
 			continue
 		}
 		if l.limit != nil && l.limit.Lookup(pair, seed.Item) != seed.Item {
 			continue
 		}
 		if subject := s.profiles.admit(l, pair, seed.Item); subject != nil {
-			subject.edit().Learn(seed.At, seed.Count, seed.Sum)
+			subject.Learn(seed.At, seed.Count, seed.Sum)
 		}
 	}
 }
 
-// StartBaselines starts stopped baselines. A replay after a crash would not repeat the seeding, so their
-// series are withheld until the caller has written a checkpoint and called [Set.ServeBaselines].
+// StartBaselines starts stopped baselines, and finds the current incidents in what they have learned. A replay after a
+// crash would not repeat the seeding, so new counters are withheld until the caller has written a checkpoint and called
+// [Set.ServeBaselines].
 func (s *Set) StartBaselines() {
-	if s.profiles.stopped {
-		s.profiles.stopped = false
-		s.profiles.withheld = true
+	if !s.BaselinesStopped() {
+		return
 	}
+	p := s.profiles
+	p.withheld = p.stopped
+	p.stopped = false
+	p.undetected = false
+
+	subjects := make([]*baseline.Subject, len(p.subjects))
+	for i, subject := range p.subjects {
+		subjects[i] = subject.Subject
+	}
+	p.monitor.Review(subjects, s.Clock())
+	p.series.addIncidents()
 }
 
 // BaselinesWithheld reports whether the baselines are waiting for [Set.ServeBaselines].

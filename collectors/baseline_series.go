@@ -1,54 +1,157 @@
 package collectors
 
 import (
+	"slices"
+	"time"
+
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 )
 
-// baselineFamily exports one of the totals of every profile. It implements [metric.Scalars].
+// baselineSeries identifies a series of one of the [BaselineMetrics].
+type baselineSeries struct {
+	*subject
+	variant int // index of the test or of the onset, if the metric has such a label
+}
+
+// seriesLists holds the series of the [BaselineMetrics]. Several metrics share each list.
+type seriesLists struct {
+	counters, tests, incidents []baselineSeries
+	bots, thresholds, rates    []baselineSeries
+	silences, onsets           []baselineSeries
+}
+
+// add lists the series that a subject has from the start.
+func (lists *seriesLists) add(s *subject) {
+	addIf := func(has bool, list *[]baselineSeries, variants int) {
+		for i := 0; has && i < variants; i++ {
+			*list = append(*list, baselineSeries{s, i})
+		}
+	}
+	l := s.learner
+	isTested := len(l.Tests) > 0
+	hasThreshold := l.Threshold.Value > 0
+	addIf(!l.GaugesOnly, &lists.counters, 1)
+	addIf(isTested, &lists.tests, len(l.Tests))
+	addIf(isTested && len(l.Per) == 0, &lists.bots, 1)
+	addIf(hasThreshold, &lists.thresholds, 1)
+	addIf(hasThreshold && l.Scale == baseline.Rate, &lists.rates, 1)
+	addIf(!isTested, &lists.silences, 1)
+	addIf(!isTested, &lists.onsets, len(SilenceOnset.Values))
+}
+
+// addIncidents lists the tests that have found their first incident. Their series stay after it has ended.
+func (lists *seriesLists) addIncidents() {
+	for _, s := range lists.tests {
+		if !s.hasIncidentSeries[s.variant] && s.HasHadIncident(s.variant) {
+			s.hasIncidentSeries[s.variant] = true
+			lists.incidents = append(lists.incidents, s)
+		}
+	}
+}
+
+func (lists *seriesLists) remove(s *subject) {
+	for _, list := range []*[]baselineSeries{&lists.counters, &lists.tests, &lists.incidents, &lists.thresholds, &lists.rates} {
+		*list = slices.DeleteFunc(*list, func(series baselineSeries) bool { return series.subject == s })
+	}
+}
+
+// baselineFamily exports one of the [BaselineMetrics]. It implements [metric.Scalars].
 type baselineFamily struct {
 	profiles *profiles
 	def      *metric.Def
-	total    func(baseline.Totals) float64
+	list     *[]baselineSeries
+	value    func(s baselineSeries, now int64) float64
 }
 
 func (p *profiles) families() []metric.Family {
+	counter := func(d *metric.Def, field func(baseline.Totals) float64) metric.Family {
+		return &baselineFamily{p, d, &p.series.counters, func(s baselineSeries, _ int64) float64 { return field(s.Totals()) }}
+	}
+	status := func(d *metric.Def, list *[]baselineSeries, field func(baseline.Status) float64) metric.Family {
+		return &baselineFamily{p, d, list, func(s baselineSeries, now int64) float64 { return field(s.Status(s.variant, now)) }}
+	}
+	gauge := func(d *metric.Def, list *[]baselineSeries, value func(baselineSeries, int64) float64) metric.Family {
+		return &baselineFamily{p, d, list, value}
+	}
+	incidents := &p.series.incidents
 	return []metric.Family{
-		&baselineFamily{p, BaselineObservations, func(t baseline.Totals) float64 { return t.Observations }},
-		&baselineFamily{p, BaselineObserved, func(t baseline.Totals) float64 { return t.Observed }},
-		&baselineFamily{p, BaselineExpected, func(t baseline.Totals) float64 { return t.Expected }},
-		&baselineFamily{p, BaselineVariance, func(t baseline.Totals) float64 { return t.Variance }},
-		&baselineFamily{p, BaselineTolerance, func(t baseline.Totals) float64 { return t.Tolerance }},
+		counter(BaselineObservations, func(t baseline.Totals) float64 { return t.Observations }),
+		counter(BaselineObserved, func(t baseline.Totals) float64 { return t.Observed }),
+		counter(BaselineExpected, func(t baseline.Totals) float64 { return t.Expected }),
+		counter(BaselineVariance, func(t baseline.Totals) float64 { return t.Variance }),
+		counter(BaselineTolerance, func(t baseline.Totals) float64 { return t.Tolerance }),
+
+		status(BaselineDeviation, &p.series.tests, func(s baseline.Status) float64 { return s.Deviation }),
+		status(IncidentExplained, incidents, func(s baseline.Status) float64 { return s.Explained }),
+		status(IncidentStart, incidents, func(s baseline.Status) float64 { return float64(s.Start / int64(time.Second)) }),
+		status(IncidentObservations, incidents, func(s baseline.Status) float64 { return s.Observations }),
+		status(IncidentObserved, incidents, func(s baseline.Status) float64 { return s.Observed }),
+		status(IncidentExpected, incidents, func(s baseline.Status) float64 { return s.Expected }),
+
+		gauge(BaselineLearning, &p.series.bots, func(s baselineSeries, _ int64) float64 { return float64(oneIf(s.IsLearning())) }),
+		gauge(RecentRate, &p.series.rates, baselineSeries.Recent),
+		gauge(ThresholdApplies, &p.series.thresholds, func(s baselineSeries, now int64) float64 {
+			return float64(oneIf(s.ThresholdApplies(now)))
+		}),
+		gauge(Silence, &p.series.silences, func(s baselineSeries, now int64) float64 {
+			return s.Silence(now).Length.Truncate(time.Second).Seconds()
+		}),
+		gauge(SilenceUsual, &p.series.onsets, func(s baselineSeries, now int64) float64 {
+			silence := s.Silence(now)
+			return [...]float64{silence.Usual, silence.Interrupted}[s.variant]
+		}),
 	}
 }
 
-// exported returns the subjects that have series.
-func (p *profiles) exported() []*subject {
-	if p.stopped || p.withheld {
+// exported returns the series that a scrape contains.
+func (f *baselineFamily) exported() []baselineSeries {
+	p := f.profiles
+	isGauge := f.def.Type == metric.TypeGauge
+	if p.stopped || p.withheld || isGauge && p.undetected {
 		return nil
 	}
-	return p.subjects
+	return *f.list
 }
 
-func (f *baselineFamily) Def() *metric.Def  { return f.def }
-func (f *baselineFamily) Len() int          { return len(f.profiles.exported()) }
-func (f *baselineFamily) Start(i int) int64 { return f.profiles.subjects[i].start }
+func (f *baselineFamily) Def() *metric.Def { return f.def }
+func (f *baselineFamily) Len() int         { return len(f.exported()) }
+
+// Start returns 0 for a gauge, which does not count up from zero.
+func (f *baselineFamily) Start(i int) int64 {
+	if f.def.Type == metric.TypeGauge {
+		return 0
+	}
+	return (*f.list)[i].start
+}
 
 func (f *baselineFamily) Labels(dst []string, i int) []string {
-	s := f.profiles.subjects[i]
+	s := (*f.list)[i]
+	l := s.learner
 	bot, channel := f.profiles.pairs.Labels(s.pair)
-	var tool, segment string
-	if s.learner.isPer(&Tool) {
-		tool = s.item
-	} else {
-		segment = s.item
+	dst = append(dst, bot, channel)
+	for _, label := range f.def.Labels[2:] {
+		value := ""
+		switch {
+		case label.Name == BaselineKPI.Name:
+			value = l.Name
+		case label.Name == baselineOutcome.Name:
+			value = l.outcome
+		case label.Name == Direction.Name:
+			value = l.Direction(l.Tests[s.variant])
+		case label.Name == SilenceOnset.Name:
+			value = label.Values[s.variant]
+		case l.isPer(&label):
+			value = s.item
+		}
+		dst = append(dst, value)
 	}
-	return append(dst, bot, channel, s.learner.Name, tool, segment, s.learner.outcome)
+	return dst
 }
 
-func (f *baselineFamily) Read(dst []float64, _ int64) []float64 {
-	for _, s := range f.profiles.exported() {
-		dst = append(dst, f.total(s.profile.Totals()))
+func (f *baselineFamily) Read(dst []float64, now int64) []float64 {
+	for _, s := range f.exported() {
+		dst = append(dst, f.value(s, now))
 	}
 	return dst
 }

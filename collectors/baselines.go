@@ -12,10 +12,12 @@ import (
 // Baseline declares that the exporter learns the usual value of a KPI. It is declared next to the KPI, and listed in
 // [Module.Baselines].
 type Baseline struct {
-	Name     string // value of the label kpi
-	Scale    baseline.Scale
-	Per      []metric.Label // labels, besides bot and channel, for whose values the KPI is learned separately; Tool or Segment comes first
+	baseline.Spec // its name is the value of the label kpi
+	// Per lists the labels, besides bot and channel, for whose values the KPI is learned separately. The first is the item.
+	Per      []metric.Label
 	Measures []Measure
+	// GaugesOnly says that the baseline has no series of the [BaselineCounters].
+	GaugesOnly bool
 
 	kinds  []event.Kind // kinds of the events that are observed; empty if closed chats are observed instead
 	capped bool         // whether MaxFailuresPerChat applies
@@ -27,6 +29,21 @@ type Measure struct {
 	KPI     KPI
 	Outcome string // value of the label outcome, which distinguishes the measures of one baseline
 }
+
+// Direction returns the way in which the KPI moves in the incidents that a test finds.
+func (b *Baseline) Direction(test baseline.Test) string {
+	worseIsUp := b.Scale.Worst > b.Scale.Best
+	if worseIsUp == (test == baseline.Worse) {
+		return Up
+	}
+	return Down
+}
+
+// Shorthands for the declarations of baselines.
+var (
+	onlyWorse = []baseline.Test{baseline.Worse}
+	llmOutage = []string{"llm_errors"}
+)
 
 // MaxFailuresPerChat is the number of failures, such as fallbacks, after which a baseline ignores the rest of a chat.
 const MaxFailuresPerChat = session.MaxFailures
@@ -46,18 +63,20 @@ var (
 	BaselineTolerance = baselineCounter("bot_baseline_tolerance_total",
 		"Amount by which the sum of the observed values can be worse than expected on an ordinary bad day.")
 
-	BaselineMetrics = []*metric.Def{BaselineObservations, BaselineObserved, BaselineExpected, BaselineVariance, BaselineTolerance}
+	BaselineCounters = []*metric.Def{BaselineObservations, BaselineObserved, BaselineExpected, BaselineVariance, BaselineTolerance}
+	BaselineMetrics  = slices.Concat(BaselineCounters, alertGauges)
 )
 
+var baselineOutcome = metric.OneOf("outcome", session.Escalated.String(), session.Abandoned.String())
+
 func baselineCounter(name, help string) *metric.Def {
-	outcome := metric.OneOf("outcome", session.Escalated.String(), session.Abandoned.String())
-	return metric.Counter(name, help, BaselineKPI, Tool.OrNone(), Segment.OrNone(), outcome)
+	return metric.Counter(name, help, BaselineKPI, Tool.OrNone(), Segment.OrNone(), baselineOutcome)
 }
 
 // IsBaseline reports whether d is one of the [BaselineMetrics].
 func IsBaseline(d *metric.Def) bool { return slices.Contains(BaselineMetrics, d) }
 
-// isPer reports whether the KPI is learned separately for each value of the label, which is Tool or Segment.
+// isPer reports whether the label holds the KPI's items.
 func (b *Baseline) isPer(label *metric.Label) bool {
 	return len(b.Per) > 0 && b.Per[0].Name == label.Name
 }

@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"slices"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -116,10 +117,20 @@ var (
 // Baselines of chats.
 var (
 	FallbackBaseline = &Baseline{
-		Name: "fallback", Scale: baseline.Rate, Measures: []Measure{{KPI: FallbackRate}},
-		kinds: []event.Kind{event.MessageBot}, capped: true,
+		Spec: baseline.Spec{
+			Name: "fallback", Scale: baseline.Rate, Tests: onlyWorse, Causes: llmOutage, Aftermath: time.Hour,
+			Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour, Exempts: baseline.FewChats},
+		},
+		Measures: []Measure{{KPI: FallbackRate}},
+		kinds:    []event.Kind{event.MessageBot}, capped: true,
 	}
-	AbandonmentBaseline = &Baseline{Name: "abandonment", Scale: baseline.Rate, Measures: []Measure{{KPI: AbandonedChats}}}
+	AbandonmentBaseline = &Baseline{
+		Spec: baseline.Spec{
+			Name: "abandonment", Scale: baseline.Rate, Tests: onlyWorse, Causes: llmOutage, Aftermath: time.Hour,
+			Threshold: baseline.Threshold{Value: 0.3, Window: 6 * time.Hour},
+		},
+		Measures: []Measure{{KPI: AbandonedChats}},
+	}
 )
 
 // The numerators and denominators of the KPIs for a single chat.

@@ -1,7 +1,6 @@
 package collectors
 
 import (
-	"errors"
 	"fmt"
 	"maps"
 	"slices"
@@ -41,7 +40,8 @@ var optionalMetrics = slices.Collect(maps.Values(optionalSections))
 // therefore differ between replicas.
 func IsOptionalSection(section string) bool {
 	return optionalSections[section] != nil || section == slotsSection || section == session.VisitsSection ||
-		section == session.HandledSection || section == session.FailuresSection || section == BaselinesSection
+		section == session.HandledSection || section == session.FailuresSection || section == BaselinesSection ||
+		section == DetectorsSection
 }
 
 // optionalState returns the metric that is saved in the named optional section.
@@ -54,11 +54,7 @@ func (s *Set) optionalState(section string) metric.Saver {
 // checkpoint. The large tables are copy-on-write, so their sections can be written later while the
 // Set continues to change.
 func (s *Set) Sections() []codec.Section {
-	list := append(s.smallSections(), s.sessions.Sections()...)
-	if !s.profiles.stopped {
-		list = append(list, s.profiles.section())
-	}
-	return list
+	return slices.Concat(s.smallSections(), s.sessions.Sections(), s.profiles.sections())
 }
 
 // smallSections returns the checkpoint sections for the metrics and the bot and channel names. It
@@ -175,12 +171,10 @@ func (s *Set) Restore(saved []RawSection) error {
 		if err := s.sessions.Restore(read); err != nil {
 			return err
 		}
-		err := read(BaselinesSection, moduleVersion, s.profiles.load)
-		if errors.Is(err, codec.ErrMissingSection) {
-			s.StopBaselines()
-			return nil
+		has := func(name string) bool {
+			return slices.ContainsFunc(saved, func(v RawSection) bool { return v.Name == name })
 		}
-		return err
+		return s.profiles.restore(has, read)
 	})
 }
 

@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"slices"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -77,8 +78,12 @@ var (
 
 // FeedbackBaseline observes the first rating of each response, unless it is neutral.
 var FeedbackBaseline = &Baseline{
-	Name: "negative_feedback", Scale: baseline.Rate, Measures: []Measure{{KPI: NegativeFirstShare.perChat(firstNegatives, firstThumbs)}},
-	kinds: []event.Kind{event.FeedbackGiven}, capped: true,
+	Spec: baseline.Spec{
+		Name: "negative_feedback", Scale: baseline.Rate, Tests: onlyWorse, Causes: llmOutage, Aftermath: time.Hour,
+		Threshold: baseline.Threshold{Value: 0.4, Window: 24 * time.Hour, Exempts: baseline.FewChats},
+	},
+	Measures: []Measure{{KPI: NegativeFirstShare.perChat(firstNegatives, firstThumbs)}},
+	kinds:    []event.Kind{event.FeedbackGiven}, capped: true,
 }
 
 // The numerators and denominators of the KPIs for a single chat.

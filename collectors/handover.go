@@ -1,6 +1,8 @@
 package collectors
 
 import (
+	"time"
+
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -87,8 +89,13 @@ var (
 
 // HandoverBaseline observes a chat when it starts, and its handover at the first request, because the chat may close hours later.
 var HandoverBaseline = &Baseline{
-	Name: "handover", Scale: baseline.Rate, Measures: []Measure{{KPI: ChatsHandoverRate.perChat(firstRequests, chatStarts)}},
-	kinds: event.KindsWithRole(event.UserActs),
+	Spec: baseline.Spec{
+		Name: "handover", Scale: baseline.Rate, Tests: []baseline.Test{baseline.Worse, baseline.Collapse}, Lags: true,
+		Causes: llmOutage, Aftermath: time.Hour,
+		Threshold: baseline.Threshold{Value: 0.3, Window: 24 * time.Hour, Exempts: baseline.UsuallyNear},
+	},
+	Measures: []Measure{{KPI: ChatsHandoverRate.perChat(firstRequests, chatStarts)}},
+	kinds:    event.KindsWithRole(event.UserActs),
 }
 
 // The numerators and denominators of the KPIs for a single chat.

@@ -74,8 +74,12 @@ var (
 
 // LLMErrorBaseline observes the calls to all models together.
 var LLMErrorBaseline = &Baseline{
-	Name: "llm_errors", Scale: baseline.Rate, Measures: []Measure{{KPI: FailedLLMCalls}},
-	kinds: []event.Kind{event.LLMCalled}, capped: true,
+	Spec: baseline.Spec{
+		Name: "llm_errors", Scale: baseline.Rate, Tests: onlyWorse, Shared: true,
+		Threshold: baseline.Threshold{Value: 0.1, Window: 6 * time.Hour},
+	},
+	Measures: []Measure{{KPI: FailedLLMCalls}},
+	kinds:    []event.Kind{event.LLMCalled}, capped: true,
 }
 
 // The numerators and denominators of the KPIs for a single chat.

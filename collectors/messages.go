@@ -1,6 +1,7 @@
 package collectors
 
 import (
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -50,6 +51,13 @@ var (
 	operatorMessages = kindTally("operator_messages", event.MessageOperator)
 )
 
+// TrafficBaseline remembers the number of user messages in each hour, which tells how unusual a silence is.
+var TrafficBaseline = &Baseline{
+	Spec: baseline.Spec{Name: "user_messages", Scale: baseline.Rate}, GaugesOnly: true,
+	Measures: []Measure{{KPI: KPI{Denominator: UserMessageCount.Numerator}.perChat(nil, userMessages)}},
+	kinds:    []event.Kind{event.MessageUser},
+}
+
 func newMessages(d deps) *Module {
 	sent := metric.NewCounterVec1[event.Sender](Messages, d.pairs)
 	inputs := metric.NewCounterVec1[event.Input](MessageInputs, d.pairs)
@@ -74,6 +82,7 @@ func newMessages(d deps) *Module {
 		},
 		KPIs:      []KPI{AllMessages, UserMessageCount, BotMessageCount, HumanAgentMessageCount, MessagesByInput},
 		Details:   []KPI{MessagesPerUserPerDay},
+		Baselines: []*Baseline{TrafficBaseline},
 		Headlines: []KPI{AllMessages, UserMessageCount, BotMessageCount},
 	}
 }

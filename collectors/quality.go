@@ -1,6 +1,9 @@
 package collectors
 
 import (
+	"time"
+
+	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
 	"github.com/bot-exporter/bot-exporter/collectors/session"
@@ -57,7 +60,20 @@ var (
 	blockedChecks = EventTally("blocked_checks", func(f *session.Fact) bool { return f.Verdict == event.Blocked })
 	givenScores   = EventTally("scores", func(f *session.Fact) bool { return f.HasGrade })
 	scorePoints   = &Tally{Name: "score_points", Billionths: true, OfEvent: func(f *session.Fact) int64 { return int64(f.Grade) }}
+	scorePercent  = &Tally{Name: "score_percent", OfEvent: func(f *session.Fact) int64 { return (int64(f.Grade) + 5e6) / 1e7 }}
 )
+
+// EvaluationBaseline observes the scores of each evaluator. A high score is bad for some evaluators, such as one that
+// detects hallucinations.
+var EvaluationBaseline = &Baseline{
+	Spec: baseline.Spec{
+		Name: "evaluation_score", Scale: baseline.Score, Tests: []baseline.Test{baseline.Worse, baseline.Better},
+		Causes: llmOutage, Aftermath: time.Hour,
+	},
+	Per: []metric.Label{Evaluator}, GaugesOnly: true,
+	Measures: []Measure{{KPI: ScoreByEvaluator.perChat(scorePercent, givenScores.By(evaluatorOf))}},
+	kinds:    []event.Kind{event.EvaluationGiven},
+}
 
 func evaluatorOf(f *session.Fact) string { return f.Evaluator }
 
@@ -70,8 +86,9 @@ func newQuality(d deps) *Module {
 	scores := metric.NewFreeFormHistogramVec(EvaluationScore, d.pairs, d.overflow, evaluators)
 	return &Module{
 		Name: "quality", Title: "Quality",
-		families: []metric.Family{checks, evaluations, scores},
-		kinds:    []event.Kind{event.GuardrailChecked, event.EvaluationGiven},
+		families:  []metric.Family{checks, evaluations, scores},
+		kinds:     []event.Kind{event.GuardrailChecked, event.EvaluationGiven},
+		itemLimit: evaluators,
 		count: func(f *session.Fact) {
 			switch f.Kind {
 			case event.GuardrailChecked:
@@ -88,6 +105,7 @@ func newQuality(d deps) *Module {
 			signal("evaluations", All(Evaluations), EvaluationScore),
 		},
 		KPIs:      []KPI{Checks, FlaggedChecks, BlockedChecks, AllEvaluations, AverageEvaluationScore, ScoreByEvaluator},
+		Baselines: []*Baseline{EvaluationBaseline},
 		Headlines: []KPI{Checks, BlockedChecks, AllEvaluations, AverageEvaluationScore},
 	}
 }

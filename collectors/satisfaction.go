@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"strconv"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -67,8 +68,12 @@ var (
 
 // CSATBaseline observes the first CSAT rating of each chat.
 var CSATBaseline = &Baseline{
-	Name: "csat", Scale: baseline.Rating, Measures: []Measure{{KPI: AverageFirstScore.perChat(firstPoints, csatVotes)}},
-	kinds: []event.Kind{event.CSATSubmitted},
+	Spec: baseline.Spec{
+		Name: "csat", Scale: baseline.Rating, Tests: onlyWorse, Causes: llmOutage, Aftermath: time.Hour,
+		Threshold: baseline.Threshold{Value: 3.5, Window: 7 * 24 * time.Hour, Exempts: baseline.TooFewRatings},
+	},
+	Measures: []Measure{{KPI: AverageFirstScore.perChat(firstPoints, csatVotes)}},
+	kinds:    []event.Kind{event.CSATSubmitted},
 }
 
 // VotesByScore returns the rows of the CSAT distribution as separate KPIs, from the lowest score to the highest.

@@ -2,6 +2,7 @@ package collectors
 
 import (
 	"cmp"
+	"time"
 
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
@@ -42,7 +43,12 @@ var (
 
 // SegmentBaseline observes the outcomes of the engaged chats of each segment.
 var SegmentBaseline = &Baseline{
-	Name: "segment_outcome", Scale: baseline.Rate, Per: []metric.Label{Segment, SegmentChats.Label("outcome")},
+	Spec: baseline.Spec{
+		Name: "segment_outcome", Scale: baseline.Rate, Tests: onlyWorse, Margin: 0.3,
+		// A chat with a handover can close four hours after its last message.
+		Causes: []string{"llm_errors", "handover", "abandonment"}, Aftermath: 5 * time.Hour,
+	},
+	Per:      []metric.Label{Segment, SegmentChats.Label("outcome")},
 	Measures: []Measure{segmentMeasure(session.Escalated), segmentMeasure(session.Abandoned)},
 }
 

@@ -100,6 +100,7 @@ func (s *Set) Apply(stored int64, e *event.Event, reject *event.Reject) Disposit
 	if s.onClock != nil && stored > s.Clock() {
 		s.onClock(stored)
 	}
+	s.profiles.advance(stored)
 	if f := s.sessions.Advance(stored); f != nil {
 		s.count(f)
 	}

@@ -1,6 +1,8 @@
 package collectors
 
 import (
+	"time"
+
 	"github.com/bot-exporter/bot-exporter/collectors/baseline"
 	"github.com/bot-exporter/bot-exporter/collectors/event"
 	"github.com/bot-exporter/bot-exporter/collectors/metric"
@@ -30,7 +32,10 @@ var (
 
 // ToolErrorBaseline observes the calls to each tool.
 var ToolErrorBaseline = &Baseline{
-	Name: "tool_errors", Scale: baseline.Rate, Per: []metric.Label{Tool}, Measures: []Measure{{KPI: ToolErrorRate}},
+	Spec: baseline.Spec{
+		Name: "tool_errors", Scale: baseline.Rate, Tests: onlyWorse, Threshold: baseline.Threshold{Value: 0.2, Window: time.Hour},
+	},
+	Per: []metric.Label{Tool}, Measures: []Measure{{KPI: ToolErrorRate}},
 	kinds: []event.Kind{event.ToolCalled}, capped: true,
 }
 

@@ -10,8 +10,8 @@ import (
 // MinSavedBytes is a lower bound for the size of the output of [Profile.Save].
 const MinSavedBytes = 2 * hoursPerDay
 
-// Clone returns a copy that can change while p is being saved.
-func (p *Profile) Clone() *Profile {
+// clone returns a copy that can change while p is being saved.
+func (p *Profile) clone() *Profile {
 	clone := *p
 	clone.past = slices.Clone(p.past)
 	return &clone

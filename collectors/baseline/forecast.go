@@ -20,13 +20,16 @@ const (
 	// minRhythmSample is the number of observations below which an hour's lead is mostly chance.
 	minRhythmSample = 100 * hoursPerDay
 	// Smaller changes than these are not worth an alert, however certain they are.
-	minRateTolerance, minRatingTolerance = 0.03, 0.3
+	minRateTolerance, minRatingTolerance, minScoreTolerance = 0.03, 0.3, 0.1
 	// maxTolerance is a share of the distance to the worst value, so that a total failure is never tolerated.
 	maxTolerance = 0.6
 )
 
 // usual describes a single observation in one hour, in the KPI's unit.
-type usual struct{ value, variance, tolerance float64 }
+type usual struct {
+	value, variance, tolerance float64
+	floor                      float64 // the lowest rate that the profile can predict for the hour
+}
 
 // forecast holds the usual values for one day.
 type forecast struct {
@@ -75,10 +78,18 @@ func newForecast(scale Scale, past []day, number int64) *forecast {
 		if tolerance > limit || unpredictable {
 			tolerance = limit
 		}
+		if scale == Score {
+			nearestEnd := min(rate, 1-rate)
+			tolerance = max(raised(nearestEnd, badDay*swing)-nearestEnd, minScoreTolerance) + doubts[hour]
+		}
 		f.hours[hour] = usual{
-			value:     scale.Best + unit*rate,
+			value:     scale.valueOf(rate),
 			variance:  square(unit) * noise.dispersion * variance(rate),
 			tolerance: math.Abs(unit) * max(tolerance, 0),
+		}
+		if len(sameWeekday) > 0 { // otherwise, this may be a day on which the help desk is closed
+			low := func(hour int) float64 { return max(rates[wrap(hour)]-doubts[wrap(hour)], 0) }
+			f.hours[hour].floor = min(low(hour-1), low(hour), low(hour+1))
 		}
 	}
 	return f

@@ -17,6 +17,11 @@ func (s *sample) add(other sample) {
 // rate returns the average observation. It is at most 1, although a failure can fall into a later hour than its observation.
 func (s sample) rate() float64 { return min(max(s.failures/s.size, 0), 1) }
 
+func (s Scale) sampleOf(t tally) sample {
+	size := float64(t.count)
+	return sample{size, (float64(t.sum) - size*s.Best) / (s.Worst - s.Best)}
+}
+
 // lesson holds the samples of a past day.
 type lesson struct {
 	number int64
@@ -26,12 +31,10 @@ type lesson struct {
 
 // lessonsOf appends the days that have observations to dst.
 func lessonsOf(dst []lesson, scale Scale, days []day) []lesson {
-	perUnit := 1 / (scale.Worst - scale.Best)
 	for i := range days {
 		l := lesson{number: days[i].number}
 		for hour, t := range &days[i].hours {
-			size := float64(t.count)
-			l.hours[hour] = sample{size, (float64(t.sum) - size*scale.Best) * perUnit}
+			l.hours[hour] = scale.sampleOf(t)
 			l.total.add(l.hours[hour])
 		}
 		if l.total.size > 0 {

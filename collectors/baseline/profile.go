@@ -1,8 +1,3 @@
-// Package baseline learns the usual value of a KPI for each hour of the week, and counts how
-// observations compare with it. It decides nothing, because the alerting rules judge the counts.
-//
-// Like the rest of package collectors, it reads no clock, so the same observations always give the
-// same counts.
 package baseline
 
 import (
@@ -25,7 +20,13 @@ type Scale struct{ Best, Worst float64 }
 var (
 	Rate   = Scale{Best: 0, Worst: 1} // an observation is 1 if something failed, and 0 otherwise
 	Rating = Scale{Best: 5, Worst: 1}
+	Score  = Scale{Best: percent, Worst: 0} // hundredths of a score from 0 to 1, which can be bad at either end
 )
+
+const percent = 100
+
+// valueOf converts a share of the scale to the KPI's unit.
+func (s Scale) valueOf(rate float64) float64 { return s.Best + (s.Worst-s.Best)*rate }
 
 // Totals holds sums over the observations for which a usual value was known. They never decrease.
 type Totals struct {
@@ -65,19 +66,24 @@ func (p *Profile) Totals() Totals { return p.totals }
 // Observe is like [Profile.Learn], but also adds the observations to the totals if their usual value is known.
 func (p *Profile) Observe(at int64, count, sum uint32) {
 	p.Learn(at, count, sum)
-	if p.forecast == nil {
-		p.forecast = newForecast(p.scale, p.lessons(), p.today.number)
-	}
-	if !p.forecast.known {
+	usual, known := p.usual()
+	if !known {
 		return
 	}
-	usual := &p.forecast.hours[p.hour%hoursPerDay]
 	n := float64(count)
 	p.totals.Observations += n
 	p.totals.Observed += float64(sum)
 	p.totals.Expected += n * usual.value
 	p.totals.Variance += n * usual.variance
 	p.totals.Tolerance += n * usual.tolerance
+}
+
+// usual returns what is usual in the hour of the latest observation.
+func (p *Profile) usual() (_ *usual, known bool) {
+	if p.forecast == nil {
+		p.forecast = newForecast(p.scale, p.lessons(), p.today.number)
+	}
+	return &p.forecast.hours[p.hour%hoursPerDay], p.forecast.known
 }
 
 // Learn remembers a number of observations and the sum of their values. The time is in Unix nanoseconds,

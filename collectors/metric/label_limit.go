@@ -107,6 +107,9 @@ func (l *LabelLimit) admit(k *seriesKey, positions []int, clock int64) bool {
 // Lookup returns the label value under which a value is counted, without admitting it. The limit must apply to
 // one label per bot and channel.
 func (l *LabelLimit) Lookup(p Pair, value string) string {
+	if !l.perPair {
+		p = 0
+	}
 	if l.last < len(l.slots) && l.slots[l.last].admittedKey == (admittedKey{pair: p, a: value}) {
 		return l.slots[l.last].a
 	}

@@ -39,8 +39,14 @@ func followLimits[V seriesValues[V]](live, retired V, limits []*LabelLimit) {
 // OnRetire registers a function that removes the series of a retired value. It is not called after [Pairs.KeepRetiredSeries].
 func (l *LabelLimit) OnRetire(pairs *Pairs, remove func(p Pair, value string)) {
 	l.followers = append(l.followers, func(a admittedKey, _ int64) {
-		if !pairs.keepRetired {
+		switch {
+		case pairs.keepRetired:
+		case l.perPair:
 			remove(a.pair, a.a)
+		default:
+			for p := range Pair(pairs.Len()) {
+				remove(p, a.a)
+			}
 		}
 	})
 }

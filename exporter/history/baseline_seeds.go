@@ -63,12 +63,20 @@ func baselineTerms() (terms []baselineTerm) {
 	return terms
 }
 
-// field returns the field of a series that the term reads. No baseline observes fractions.
-func (t *baselineTerm) field() Field {
-	if t.Read == collectors.ReadCount {
-		return observations
+// amount returns what the change of a field adds to the term, in the unit of the baseline's scale.
+func (t *baselineTerm) amount(field Field, change int64) int64 {
+	isScore := t.baseline.Scale == baseline.Score
+	switch {
+	case (field == observations) != (t.Read == collectors.ReadCount):
+		return 0
+	case isScore && field == whole:
+		return change * 100
+	case isScore && field == billionths: // negative if the sum has passed a whole number
+		return int64(math.Round(float64(change) / 1e7))
+	case field == billionths:
+		return 0
 	}
-	return whole
+	return max(change, 0)
 }
 
 // subject returns the subject to which a series contributes, or nil if the term does not select the series.
@@ -116,19 +124,20 @@ func (d *Day) seedTargets(terms []baselineTerm) [][]seedTarget {
 func (d *Day) seeds(terms []baselineTerm, r Range) (seeds []collectors.BaselineSeed) {
 	targets := d.seedTargets(terms)
 	for _, p := range d.Changes {
-		if !r.touches(p.Step) || p.N <= 0 || p.N > math.MaxUint32 {
+		if !r.touches(p.Step) {
 			continue
 		}
 		series, field := p.Series()
 		for _, target := range targets[series] {
-			if field != target.term.field() {
+			amount := target.term.amount(field, p.N)
+			if amount == 0 || amount > math.MaxUint32 {
 				continue
 			}
 			seed := collectors.BaselineSeed{BaselineSubject: target.subject, At: p.Step.Start()}
 			if target.term.isNumerator {
-				seed.Sum = uint32(p.N)
+				seed.Sum = uint32(amount) // a negative amount wraps around, and so does the sum to which it is added
 			} else {
-				seed.Count = uint32(p.N)
+				seed.Count = uint32(amount)
 			}
 			seeds = append(seeds, seed)
 		}

@@ -164,7 +164,7 @@ func (rec *Recording) checkNoConflicts(ctx context.Context, db *dataDir, target 
 // the gauges whose change over time is shown on dashboards.
 func cumulativeMetrics() map[*metric.Def]bool {
 	all := map[*metric.Def]bool{}
-	for _, d := range collectors.BaselineMetrics {
+	for _, d := range collectors.BaselineCounters {
 		all[d] = true
 	}
 	for _, m := range collectors.Catalog() {

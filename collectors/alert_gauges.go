@@ -1,0 +1,57 @@
+package collectors
+
+import (
+	"slices"
+
+	"github.com/bot-exporter/bot-exporter/collectors/metric"
+)
+
+// Gauges for the alerting rules. Like the [BaselineCounters], they belong to no module.
+var (
+	Direction = metric.OneOf("direction", Up, Down)
+
+	BaselineDeviation = subjectGauge("bot_baseline_deviation",
+		"How far a KPI is from its usual value, as a multiple of what chance and an ordinary bad day explain. It stays at 1 or more "+
+			"for as long as an incident lasts, unless another KPI's incident explains it.", Direction)
+	IncidentExplained = subjectGauge("bot_incident_explained_deviation",
+		"Deviation of an open incident that another KPI's incident explains, such as an LLM outage. Otherwise 0.", Direction)
+	IncidentStart = subjectGauge("bot_incident_start_timestamp_seconds",
+		"Estimated Unix time at which the open incident began, or 0 if there is none.", Direction)
+	IncidentObservations = subjectGauge("bot_incident_observations",
+		"Number of observations, such as chats or ratings, since the open incident began.", Direction)
+	IncidentObserved = subjectGauge("bot_incident_observed",
+		"Sum of the observed values since the open incident began, such as the number of chats with a handover.", Direction)
+	IncidentExpected = subjectGauge("bot_incident_expected",
+		"Sum of the values that were usual for the observations since the open incident began.", Direction)
+
+	BaselineLearning = subjectGauge("bot_baseline_learning",
+		"1 if a KPI has too few observations to have a usual value, and otherwise 0. Tools, segments and evaluators have no series.")
+	RecentRate = subjectGauge("bot_recent_rate",
+		"A rate since it last changed clearly, over at most a week. A period without observations does not change it.")
+	ThresholdApplies = subjectGauge("bot_threshold_applies",
+		"0 if crossing a KPI's default threshold is no news, for example because an incident has reported it. Otherwise 1.")
+
+	SilenceOnset = metric.OneOf("onset", AnyOnset, SuddenOnset)
+	Silence      = metric.Gauge("bot_silence_seconds", "Time since the latest user message.")
+	SilenceUsual = metric.Gauge("bot_silence_usual_hourly_messages",
+		"Number of user messages that the busiest hour since the latest message usually has at least. The onset 'sudden' "+
+			"counts only the hours that had traffic earlier in the day, unlike a public holiday.", SilenceOnset)
+
+	alertGauges = []*metric.Def{
+		BaselineDeviation, BaselineLearning, IncidentStart, IncidentObservations, IncidentObserved, IncidentExpected, IncidentExplained,
+		RecentRate, ThresholdApplies, Silence, SilenceUsual,
+	}
+)
+
+// Values of the labels direction and onset.
+const (
+	Up, Down              = "up", "down"
+	AnyOnset, SuddenOnset = "any", "sudden"
+)
+
+// subjectGauge defines a gauge for each subject of a baseline.
+func subjectGauge(name, help string, more ...metric.Label) *metric.Def {
+	kpi := metric.OneOf(BaselineKPI.Name, append(slices.Clone(BaselineKPI.Values), "evaluation_score")...)
+	labels := []metric.Label{kpi, Tool.OrNone(), Segment.OrNone(), baselineOutcome, Evaluator.OrNone()}
+	return metric.Gauge(name, help, append(labels, more...)...)
+}

@@ -1,0 +1,49 @@
+package baseline
+
+import (
+	"cmp"
+	"slices"
+	"time"
+)
+
+// at returns the observations of an hour, which is counted from the Unix epoch.
+func (p *Profile) at(hour int64) tally {
+	number := hour / hoursPerDay
+	switch {
+	case hour < 0:
+		return tally{}
+	case number == p.today.number:
+		return p.today.hours[hour%hoursPerDay]
+	}
+	for i := len(p.past) - 1; i >= 0 && p.past[i].number >= number; i-- {
+		if p.past[i].number == number {
+			return p.past[i].hours[hour%hoursPerDay]
+		}
+	}
+	return tally{}
+}
+
+// latest returns the observations of the latest hour, and of the given time before that hour.
+func (p *Profile) latest(window time.Duration) (s sample) {
+	for hour := p.hour - int64(window/time.Hour); hour <= p.hour; hour++ {
+		s.add(p.scale.sampleOf(p.at(hour)))
+	}
+	return s
+}
+
+// firstHour returns the earliest hour with observations that the profile remembers.
+func (p *Profile) firstHour() int64 {
+	first := &p.today
+	if len(p.past) > 0 {
+		first = &p.past[0]
+	}
+	hour := slices.IndexFunc(first.hours[:], func(t tally) bool { return t != tally{} })
+	return first.number*hoursPerDay + int64(max(hour, 0))
+}
+
+// before returns a profile that has learned only the days before the day with the given number.
+func (p *Profile) before(number int64) *Profile {
+	days := append(slices.Clone(p.past), p.today)
+	end, _ := slices.BinarySearchFunc(days, number, func(d day, number int64) int { return cmp.Compare(d.number, number) })
+	return &Profile{scale: p.scale, past: days[max(end-Days, 0):end]}
+}

@@ -1,0 +1,213 @@
+package baseline
+
+import (
+	"math"
+	"time"
+)
+
+const (
+	minutesPerHour = 60
+	minutesPerDay  = minutesPerHour * hoursPerDay
+	// maxIdle is the number of minutes without observations after which an incident or a silence ends.
+	maxIdle = daysPerWeek * minutesPerDay
+)
+
+func minuteOf(nanos int64) int64 { return nanos / int64(time.Minute) }
+
+// Test says which changes of a KPI are incidents.
+type Test uint8
+
+// Tests.
+const (
+	Worse    Test = iota + 1 // the KPI is closer than usual to the worst value of its scale
+	Better                   // the opposite, for a score whose meaning the exporter does not know
+	Collapse                 // a rate is almost zero
+)
+
+// MaxTests is the highest number of tests that a KPI can have.
+const MaxTests = 2
+
+// Spec says how a [Monitor] treats the subjects of one KPI.
+type Spec struct {
+	Name  string
+	Scale Scale
+	Tests []Test // at most MaxTests
+	// Margin is the share by which the deviation is made harder to reach, for a KPI that has many subjects in each bot.
+	Margin float64
+	// Lags says that a failure follows its observation by some minutes, as a handover follows the start of its chat.
+	Lags bool
+
+	// Causes names the KPIs whose incidents make this KPI worse, for up to Aftermath after their end.
+	Causes    []string
+	Aftermath time.Duration
+	// Shared says that the KPI describes a service that all channels of a bot use.
+	Shared bool
+
+	Threshold Threshold // the zero value if the KPI has none
+}
+
+// Subject follows one KPI of one channel, tool, segment or evaluator.
+type Subject struct {
+	monitor      *Monitor
+	spec         *Spec
+	bot, channel string
+	profile      *Profile
+	frozen       bool // a snapshot refers to the profile, so it must be copied before it changes
+	state
+}
+
+// state holds what a subject remembers besides its profile.
+type state struct {
+	last    int64 // time of the latest observation, in Unix nanoseconds
+	pending tally // the observations of that minute, until it ends
+	judged  int64 // the latest minute that the detectors have seen
+	// overdue is the number of failures that the observations up to that minute are still expected to have.
+	overdue   float64
+	detectors [MaxTests]detector // for each of Spec.Tests
+}
+
+// Totals returns the counters of the subject's profile.
+func (s *Subject) Totals() Totals { return s.profile.Totals() }
+
+// Observe adds observations, as [Profile.Observe] does. The monitor must have advanced to their time.
+func (s *Subject) Observe(at int64, count, sum uint32) {
+	if len(s.spec.Tests) == 0 {
+		s.Learn(at, count, sum)
+		return
+	}
+	s.edit().Observe(at, count, sum)
+	s.last = at
+	if s.pending == (tally{}) {
+		s.monitor.pending = append(s.monitor.pending, s)
+	}
+	s.pending.count += count
+	s.pending.sum += sum
+}
+
+// Learn adds earlier observations to the profile, and does not test them.
+func (s *Subject) Learn(at int64, count, sum uint32) {
+	s.edit().Learn(at, count, sum)
+	s.last = max(s.last, at)
+}
+
+// edit returns the profile for writing.
+func (s *Subject) edit() *Profile {
+	if s.frozen {
+		s.profile = s.profile.clone()
+		s.frozen = false
+	}
+	return s.profile
+}
+
+// judge passes the pending observations to the detectors, and reports whether they opened an incident.
+func (s *Subject) judge() (opened bool) {
+	observed := s.pending
+	s.pending = tally{}
+	usual, known := s.profile.usual()
+	if !known || observed == (tally{}) {
+		return false
+	}
+	minute := minuteOf(s.last)
+	latest := s.spec.Scale.compare(observed, usual)
+	latest.since = minute
+
+	var overdue [2]float64
+	if s.spec.Lags {
+		overdue[0] = s.overdue * math.Exp(-float64(minute-1-s.judged)/T.Lag)
+		overdue[1] = overdue[0]*math.Exp(-1/T.Lag) + latest.expected
+		s.overdue = overdue[1]
+	}
+	s.judged = minute
+
+	for i, test := range s.spec.Tests {
+		switch test {
+		case Worse:
+			s.detectors[i].watchShift(&latest, overdue, s.spec.Margin)
+		case Better:
+			mirrored := latest.mirrored()
+			s.detectors[i].watchShift(&mirrored, overdue, s.spec.Margin)
+		case Collapse:
+			low := latest
+			low.tolerance = latest.count * usual.floor
+			s.detectors[i].watchCollapse(&low)
+		}
+		opened = opened || s.detectors[i].incident.opened == minute
+	}
+	return opened
+}
+
+// compare converts observations and their usual value to the scale from 0 (best) to 1 (worst).
+func (s Scale) compare(observed tally, usual *usual) evidence {
+	unit := s.Worst - s.Best
+	count := float64(observed.count)
+	return evidence{
+		count:     count,
+		observed:  (float64(observed.sum) - count*s.Best) / unit,
+		expected:  count * (usual.value - s.Best) / unit,
+		variance:  count * usual.variance / square(unit),
+		tolerance: count * usual.tolerance / math.Abs(unit),
+	}
+}
+
+// Status is the result of one test of a subject.
+type Status struct {
+	// Deviation says how unusual the KPI is. It is at least 1 during an incident, where it is the highest value so far.
+	Deviation float64
+
+	// The other fields are zero unless an incident is open.
+	Explained float64 // takes the place of Deviation if an incident of one of Spec.Causes explains this incident
+	Start     int64   // estimated, in Unix nanoseconds
+	// These sums cover the time since the start, and are in the KPI's unit.
+	Observations, Observed, Expected float64
+}
+
+// Status returns the result of the test with the given index in Spec.Tests. If the monitor has not advanced to now because
+// no message has arrived, the result anticipates that.
+func (s *Subject) Status(test int, now int64) Status {
+	idle := minuteOf(now) - minuteOf(s.last)
+	if idle > maxIdle {
+		return Status{}
+	}
+	if idle > 0 && s.pending != (tally{}) {
+		ahead := *s
+		ahead.judge()
+		ahead.explain(minuteOf(now))
+		return ahead.status(test)
+	}
+	return s.status(test)
+}
+
+func (s *Subject) status(test int) Status {
+	d := &s.detectors[test]
+	if !d.incident.isOpen() {
+		return Status{Deviation: d.deviation}
+	}
+	total := d.incident.evidence
+	total.add(&d.incident.recovery)
+	if s.spec.Tests[test] == Better {
+		total = total.mirrored()
+	}
+	scale := s.spec.Scale
+	unit := scale.Worst - scale.Best
+	status := Status{
+		Deviation:    d.incident.peak,
+		Start:        total.since * int64(time.Minute),
+		Observations: total.count,
+		Observed:     math.Round(total.count*scale.Best + unit*total.observed),
+		Expected:     total.count*scale.Best + unit*total.expected,
+	}
+	if d.incident.explained {
+		status.Explained, status.Deviation = status.Deviation, 0
+	}
+	if scale == Score {
+		status.Observed /= percent
+		status.Expected /= percent
+	}
+	return status
+}
+
+// IsLearning reports whether the subject has too few observations to have a usual value.
+func (s *Subject) IsLearning() bool {
+	_, known := s.profile.usual()
+	return !known
+}

@@ -1,0 +1,93 @@
+package baseline
+
+import (
+	"math"
+	"time"
+)
+
+// Threshold describes the default threshold of the alert on a KPI. The alerting rule compares the KPI with it, and asks
+// [Subject.ThresholdApplies] about the cases in which crossing it is no news.
+type Threshold struct {
+	Value  float64       // in the KPI's unit
+	Window time.Duration // the longest window of the rule
+	// Exempts reports whether a subject is a known source of false alarms. It may be nil.
+	Exempts func(*Profile, *Threshold) bool
+}
+
+// ThresholdApplies reports whether the KPI's default threshold applies to the subject. It does not while its window
+// overlaps an incident, which has its own alert.
+func (s *Subject) ThresholdApplies(now int64) bool {
+	t := &s.spec.Threshold
+	if s.detectors[0].incident.wasOpenSince(minuteOf(now - int64(t.Window))) {
+		return false
+	}
+	return t.Exempts == nil || !t.Exempts(s.profile, t)
+}
+
+// UsuallyNear exempts a subject that has no usual rate yet, or whose rate comes near the threshold on a slightly bad day.
+func UsuallyNear(p *Profile, t *Threshold) bool {
+	const near, nearInFirstWeek = 0.8, 0.5 // shares of the threshold
+	if _, known := p.usual(); !known {
+		return true
+	}
+	for _, usual := range &p.forecast.hours {
+		// In the first week, the tolerance is wide whatever the rate is.
+		isLow := len(p.past) <= daysPerWeek && usual.value < nearInFirstWeek*t.Value
+		if !isLow && usual.value+usual.tolerance/2 >= near*t.Value {
+			return true
+		}
+	}
+	return false
+}
+
+// FewChats exempts a subject whose rate is far below the threshold in the profile, which limits the influence of each chat.
+func FewChats(p *Profile, t *Threshold) bool {
+	const widespread = 0.6 // share of the threshold
+	s := p.latest(t.Window)
+	return s.failures < widespread*t.Value*s.size
+}
+
+// TooFewRatings exempts a subject in its first week if chance decides on which side of the threshold its average is.
+func TooFewRatings(p *Profile, t *Threshold) bool {
+	const spread = 3 // about two standard deviations of a single rating
+	s := p.latest(t.Window)
+	age := p.hour - p.firstHour()
+	return age < hoursPerWeek && math.Abs(p.scale.valueOf(s.rate())-t.Value) < spread/math.Sqrt(s.size)
+}
+
+// Recent returns the average of the KPI since it last changed clearly, over at most a week. It is 0 after a week without
+// observations. A quiet night does not change it, so a rule can use it to decide whether its alert has to continue.
+//
+// The average covers the longest period that agrees with every shorter period within a margin of error.
+func (s *Subject) Recent(now int64) float64 {
+	const standardErrors = 3.5
+	if minuteOf(now)-minuteOf(s.last) > maxIdle {
+		return 0
+	}
+	p := s.profile
+	var period, agreed sample
+	low, high := 0.0, 1.0
+	for hours := int64(1); hours <= hoursPerWeek; hours++ {
+		hour := p.scale.sampleOf(p.at(p.hour + 1 - hours))
+		if hour.size == 0 && hour.failures == 0 {
+			continue
+		}
+		period.add(hour)
+		if period.size == 0 {
+			continue
+		}
+		if rate := period.rate(); rate < low || rate > high {
+			break
+		}
+		agreed = period
+		// This is the Agresti-Coull interval, which also suits a few observations without a failure.
+		padded := sample{period.size + square(standardErrors), period.failures + square(standardErrors)/2}
+		margin := standardErrors * math.Sqrt(padded.rate()*(1-padded.rate())/padded.size)
+		low = max(low, padded.rate()-margin)
+		high = min(high, padded.rate()+margin)
+	}
+	if agreed.size == 0 {
+		return 0
+	}
+	return p.scale.valueOf(agreed.rate())
+}
